@@ -652,6 +652,7 @@
             <exclude>io/gramme/backup/store/**</exclude>
             <exclude>io/gramme/client/transport/**</exclude>
             <exclude>io/gramme/spring/boot/**</exclude>
+            <exclude>io/gramme/spring/session/RandomPause*</exclude>
             <exclude>io/gramme/kafka/SystemTime*</exclude>
             <exclude>io/gramme/cli/**</exclude>
             <exclude>io/gramme/testkit/**</exclude>

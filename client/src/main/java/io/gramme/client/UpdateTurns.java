@@ -2,6 +2,8 @@ package io.gramme.client;
 
 import io.gramme.ring.Key;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -26,6 +28,9 @@ final class UpdateTurns {
         long progress;
         /** Counts those that the cluster could not serve. */
         long outages;
+
+        /** The turns that are about to begin. */
+        final Deque<Turn> due = new ArrayDeque<>();
     }
 
     UpdateTurns(RequestDispatcher requests) {
@@ -96,7 +101,7 @@ final class UpdateTurns {
          * @param failure {@code null} after a success
          */
         void end(@Nullable Throwable failure) {
-            Turn next = null;
+            boolean handsOver;
             synchronized (UpdateTurns.this) {
                 if (!line.turns.contains(this)) {
                     return;
@@ -104,15 +109,31 @@ final class UpdateTurns {
                 line.progress += failure == null ? 1 : 0;
                 line.outages +=
                         failure != null && Bucket.cause(failure) instanceof GrammeException e && e.retryable() ? 1 : 0;
-                next = begun.isDone() && !begun.isCompletedExceptionally() ? successor() : null;
+                Turn next = begun.isDone() && !begun.isCompletedExceptionally() ? successor() : null;
+                handsOver = next != null && line.due.add(next) && line.due.size() == 1;
                 line.turns.remove(this);
                 if (line.turns.isEmpty()) {
                     lines.remove(key);
                 }
             }
             begun.complete(null);
-            if (next != null) {
+            if (handsOver) {
+                handOver();
+            }
+        }
+
+        /** An update that fails at once ends within this call, so recursion would be as deep as the queue. */
+        private void handOver() {
+            Turn next;
+            synchronized (UpdateTurns.this) {
+                next = line.due.peek();
+            }
+            while (next != null) {
                 next.begun.complete(null);
+                synchronized (UpdateTurns.this) {
+                    line.due.remove();
+                    next = line.due.peek();
+                }
             }
         }
 

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The update of a plain key that competes with other writers, on virtual time. */
@@ -108,6 +109,17 @@ class ConcurrentUpdateTest {
         assertThat(cluster.requests())
                 .as("three tries of the first, and one of the second")
                 .hasSize(6);
+    }
+
+    @Test
+    void closingEndsALongQueueWithoutRecursion() {
+        cluster.responses.add(ScriptedResult.response(900, 200, Map.of("etag", "e"), "a"));
+        List<CompletableFuture<String>> updates =
+                Stream.generate(this::update).limit(4000).toList();
+        cluster.client.close();
+        advance(cluster, 1000);
+        assertThat(updates)
+                .allSatisfy(update -> assertThat(failure(cluster, update)).hasMessageContaining("closed"));
     }
 
     @Test

@@ -4,11 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import java.net.InetAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
@@ -97,10 +100,11 @@ public final class KnownMembers {
         State previous = state.cluster.equals(cluster) ? state : State.NONE;
         List<URI> members = dataAddresses(json.path("members"), ring.baseUri());
         List<URI> all = union(List.of(members, dataAddresses(json.path("remoteMembers"), ring.baseUri())));
-        boolean isDirect = !previous.members.isEmpty() || configured.stream().anyMatch(all::contains);
+        boolean isDirect =
+                !previous.members.isEmpty() || configured.stream().anyMatch(endpoint -> isAmong(all, endpoint));
         List<URI> departed = configured.stream()
-                .filter(endpoint -> previous.members.contains(endpoint) || previous.departed.contains(endpoint))
-                .filter(endpoint -> !all.contains(endpoint))
+                .filter(endpoint -> isAmong(previous.members, endpoint) || previous.departed.contains(endpoint))
+                .filter(endpoint -> !isAmong(all, endpoint))
                 .toList();
         State next = isDirect && !cluster.isEmpty() ? new State(cluster, members, departed) : State.NONE;
         if (!next.equals(state)) {
@@ -108,6 +112,22 @@ public final class KnownMembers {
             save(next);
         }
         return next.members;
+    }
+
+    /** An endpoint may be a name for a member's address, or the reverse. */
+    private static boolean isAmong(List<URI> members, URI endpoint) {
+        return members.contains(endpoint)
+                || members.stream()
+                        .anyMatch(member -> member.getPort() == endpoint.getPort()
+                                && !Collections.disjoint(resolve(member), resolve(endpoint)));
+    }
+
+    private static List<InetAddress> resolve(URI address) {
+        try {
+            return List.of(InetAddress.getAllByName(address.getHost()));
+        } catch (UnknownHostException e) {
+            return List.of();
+        }
     }
 
     private static List<URI> dataAddresses(JsonNode members, URI reachedAt) {

@@ -276,6 +276,12 @@ public final class InitCommand implements Callable<Integer> {
                             : "start over with an address that other machines can reach: gramme init --force HOST");
         }
         List<Member> nodes = JoinContacts.fetchNodes(node);
+        if (nodes.isEmpty()) {
+            cli.console()
+                    .warn(
+                            "this machine's node did not list the members, so the name comes from its saved list of"
+                                    + " machines; if another machine has added some since, run this command there, or start this node");
+        }
         inventory.addMissing(nodes);
         int number =
                 inventory.add(host, equalsIndex < 0 ? null : parseZone(argument.substring(equalsIndex + 1)), region);

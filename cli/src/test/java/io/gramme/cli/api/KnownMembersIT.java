@@ -115,6 +115,18 @@ class KnownMembersIT {
     }
 
     @Test
+    void followsTheRingFromTheNameOfAMember() {
+        run(
+                "profile",
+                "set",
+                "shop",
+                "endpoints=" + founder.address().toString().replace("127.0.0.1", "localhost"));
+        replaceFounderWithSecond();
+
+        assertThat(read()).isEqualTo("second");
+    }
+
+    @Test
     void skipsAnAddressThatReturnsNoRing() {
         replaceFounderWithSecond();
         assertThat(read()).isEqualTo("second");

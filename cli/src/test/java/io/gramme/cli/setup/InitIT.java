@@ -189,6 +189,7 @@ class InitIT {
     void anAddedMachineGetsAJoinCode() throws IOException {
         init();
         Result added = runOn(1, "init", "--add", "127.0.0.4", "-o", "json");
+        assertThat(added.err()).contains("did not list the members");
         JsonNode machine = Json.read(added.out()).path("machines").path(0);
         assertThat(machine.path("node").asText()).isEqualTo("n4");
         assertThat(runOn(4, "join", machine.path("code").asText(), "--no-start").code())

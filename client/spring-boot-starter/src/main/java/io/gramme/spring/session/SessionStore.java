@@ -11,8 +11,6 @@ import io.gramme.client.WriteOptions;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** The storage operations that the session repository needs. */
@@ -56,8 +54,7 @@ interface SessionStore {
                 Optional<Context> written =
                         put(key, session, context, options(ttl).rejectingSiblings());
                 if (written.isEmpty()) {
-                    long maxMillis = Math.min(500, 50L << failures);
-                    LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(maxMillis * 1_000_000));
+                    RandomPause.after(failures);
                 }
                 return written;
             }
