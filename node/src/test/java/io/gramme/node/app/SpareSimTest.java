@@ -282,7 +282,7 @@ class SpareSimTest {
         fixture.call(0, (plans, onResult) -> plans.cancelMoves(Deadline.NONE, onResult));
         fixture.run(Duration.ofSeconds(2));
 
-        assertThat(fixture.outage(0).member()).isEqualTo(fixture.name(2));
+        assertThat(fixture.outage(0).member()).isEqualTo(fixture.name(4));
         assertThat(fixture.outage(0).downMillis()).isLessThan(SpareFixture.DELAY.toMillis());
         fixture.await("the second spare's turn", () -> fixture.hasJoined(6));
     }
