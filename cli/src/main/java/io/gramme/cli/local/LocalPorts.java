@@ -4,7 +4,7 @@ import io.gramme.cli.api.LocalClusterFile;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import java.net.SocketException;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +59,7 @@ public final class LocalPorts {
         for (int i = 0; i < MAX_ATTEMPTS; i++) {
             int base = DEFAULT_BASE_PORT + i * CLUSTER_PORT_STRIDE;
             try {
-                Block block = new Block(base, new DatagramSocket(new InetSocketAddress(LOOPBACK, base)));
+                Block block = new Block(base, new DatagramSocket(base, InetAddress.getLoopbackAddress()));
                 if (firstUsedPort(base, nodeCount) == 0) {
                     return block;
                 }
