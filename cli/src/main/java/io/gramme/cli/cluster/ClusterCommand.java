@@ -116,7 +116,7 @@ public final class ClusterCommand {
     private static String singleFailureLines(JsonNode failures, ClusterStatus cluster) {
         StringBuilder lines = new StringBuilder();
         if (failures.path("survivesNodeLoss").asBoolean()) {
-            lines.append("single failure: survives the loss of any node\n");
+            lines.append("single failure: survives the loss of any node, with the default quorums\n");
         }
         failures.path("risks")
                 .forEach(risk -> lines.append("risk: " + risk.path("text").asText() + "\n"));
@@ -187,13 +187,14 @@ public final class ClusterCommand {
         }
     }
 
-    /** Whether a member is absent because another node runs at its address, so that starting it is no remedy. */
+    private static boolean hasOtherClusterAtAddress(ClusterStatus cluster, String name) {
+        return cluster.problems().stream()
+                .anyMatch(problem ->
+                        problem.member().equals(name) && problem.reason().equals("other-cluster"));
+    }
+
+    /** Whether a node that has not joined runs at a member's address, as one does after losing its disk. */
     private static boolean isAddressTaken(ClusterStatus cluster, String name) {
-        for (MemberProblem problem : cluster.problems()) {
-            if (problem.member().equals(name) && problem.reason().equals("other-cluster")) {
-                return true;
-            }
-        }
         List<String> unjoinedPeers = cluster.unjoined().stream()
                 .map(Member::peerAddress)
                 .filter(peer -> !peer.isEmpty())
@@ -212,9 +213,20 @@ public final class ClusterCommand {
             }
             if (!ABSENCE_REASONS.contains(problem.reason())) {
                 cli.console().suggestNext(problem.remedy());
-            } else if (!isAddressTaken(cluster, problem.member())) {
-                cli.console().suggestNext(remedyForAbsence(cluster, problem));
+            } else if (!hasOtherClusterAtAddress(cluster, problem.member())) {
+                adviseOnAbsence(cli, cluster, problem);
             }
+        }
+    }
+
+    /** With a quorum, the advice to the node at a taken address suffices. Without one, its plan cannot be committed. */
+    private static void adviseOnAbsence(CliContext cli, ClusterStatus cluster, MemberProblem problem) {
+        if (!isAddressTaken(cluster, problem.member())) {
+            cli.console().suggestNext(remedyForAbsence(cluster, problem));
+        } else if (cluster.lacksQuorum()) {
+            cli.console()
+                    .suggestNext("a new node runs at the address of " + problem.member()
+                            + "; stop it, put the original data directory back, and run " + problem.remedy());
         }
     }
 

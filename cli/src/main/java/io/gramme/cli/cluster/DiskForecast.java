@@ -40,15 +40,23 @@ final class DiskForecast {
     static String line(JsonNode members) {
         return members.valueStream()
                 .filter(entry -> entry.has(FIELD))
-                .min(Comparator.<JsonNode>comparingLong(entry ->
-                                entry.path(FIELD).path(SECONDS_UNTIL_FULL).asLong(Long.MAX_VALUE))
+                .min(Comparator.<JsonNode>comparingLong(entry -> isFull(entry.path(FIELD))
+                                ? -1
+                                : entry.path(FIELD).path(SECONDS_UNTIL_FULL).asLong(Long.MAX_VALUE))
                         .thenComparingLong(
                                 entry -> entry.path(FIELD).path("roomBytes").asLong()))
                 .map(entry -> "disks: " + describe(entry.path("name").asText(), entry.path(FIELD)) + "\n")
                 .orElse("");
     }
 
+    private static boolean isFull(JsonNode disk) {
+        return disk.path("roomBytes").asLong() <= 0;
+    }
+
     private static String describe(String node, JsonNode disk) {
+        if (isFull(disk)) {
+            return node + " is full";
+        }
         String room = MoveProgress.formatSize(disk.path("roomBytes").asLong());
         if (!disk.has(SECONDS_UNTIL_FULL)) {
             return (disk.has("seconds") ? "not filling; " : "no trend yet; ") + node + " has the least room, " + room;

@@ -52,6 +52,7 @@ import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -162,6 +163,8 @@ final class NodeProcess {
                 .setUncaughtExceptionHandler((thread, failure) -> FatalStop.halt("the start failed", failure));
         loaded.warnings().forEach(warning -> LOG.warn(Logging.SETUP, "{}", warning));
         Running running = start(loaded, file, UnaryOperator.identity());
+        Path directory = Path.of(loaded.config().node().dataDir());
+        DataDirectoryWatch watch = new DataDirectoryWatch(directory);
         CountDownLatch stopped = new CountDownLatch(1);
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
@@ -176,7 +179,13 @@ final class NodeProcess {
                         },
                         "stop"));
         onStarted.accept(running);
-        stopped.await();
+        while (!stopped.await(1, TimeUnit.SECONDS)) {
+            if (!watch.isIntact()) {
+                FatalStop.halt(
+                        "the data directory was deleted, replaced or unmounted; put it back, or replace this node",
+                        new NoSuchFileException(directory.resolve(NodeDisk.LOCK).toString()));
+            }
+        }
     }
 
     /**

@@ -77,7 +77,7 @@ public final class SingleFailures {
         return List.copyOf(risks);
     }
 
-    /** Whether every key stays readable and writable if any one node fails, and that node can then be replaced. */
+    /** Whether every key stays readable and writable with the default quorums if any one node fails, and that node can then be replaced. */
     public boolean survivesNodeLoss() {
         return !has(Kind.QUORUM) && !has(Kind.VOTERS);
     }
@@ -120,6 +120,7 @@ public final class SingleFailures {
         if (zones.size() < 2) {
             return;
         }
+        zones.values().removeIf(members -> members.stream().noneMatch(this::isUp));
         String remedy = RESOLVE_FIRST + "spread the nodes evenly over at least three zones";
         zones.forEach((zone, members) -> {
             List<String> names = names(members);

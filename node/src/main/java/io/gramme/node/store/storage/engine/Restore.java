@@ -31,7 +31,10 @@ public final class Restore {
     public static void copy(Files from, String directory, Files to) throws IOException {
         // A newly formatted volume already contains lost+found.
         if (to.list("").stream().anyMatch(name -> !name.equals("lost+found"))) {
-            throw new IOException("the directory to restore into is not empty; stop its node and move it away");
+            throw new IOException("the directory to restore into is not empty; "
+                    + (isUnfinished(readMarker(to))
+                            ? "an earlier restore did not finish, so empty it"
+                            : "stop its node and move it away"));
         }
         List<SnapshotFile> files = SnapshotFile.readList(from, directory);
         DurableCell marker = new DurableCell(to, "", MARKER_FILE);
@@ -70,14 +73,22 @@ public final class Restore {
      * @throws IOException if the restore did not finish
      */
     static boolean isRestored(Files files) throws IOException {
-        byte[] marker = new DurableCell(files, "", MARKER_FILE).read().orElse(new byte[0]);
-        if (marker.length > 0 && marker[0] == UNFINISHED) {
+        byte[] marker = readMarker(files);
+        if (isUnfinished(marker)) {
             throw new IOException("the restore of this directory did not finish; delete it and restore again");
         }
         if (files.exists(SnapshotFile.LIST_FILE)) {
             throw new IOException("this directory is a snapshot; restore it into an empty one");
         }
         return marker.length > 0;
+    }
+
+    private static byte[] readMarker(Files files) throws IOException {
+        return new DurableCell(files, "", MARKER_FILE).read().orElse(new byte[0]);
+    }
+
+    private static boolean isUnfinished(byte[] marker) {
+        return marker.length > 0 && marker[0] == UNFINISHED;
     }
 
     private static void copy(Files from, String directory, Files to, SnapshotFile file) throws IOException {

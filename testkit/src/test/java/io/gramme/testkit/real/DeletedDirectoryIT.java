@@ -1,0 +1,23 @@
+package io.gramme.testkit.real;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.testkit.RealCluster;
+import io.gramme.testkit.RealNode;
+import io.gramme.testkit.WithGramme;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+@WithGramme(nodes = 1)
+class DeletedDirectoryIT {
+    @Test
+    void aNodeStopsWhenItsLockIsGone(RealCluster cluster) throws IOException {
+        RealNode node = cluster.node(1);
+        Files.delete(node.dataDirectory().resolve("meta/LOCK"));
+
+        assertThat(node.awaitExit(Duration.ofSeconds(60))).isOne();
+        assertThat(node.log()).content().contains("the data directory was deleted, replaced or unmounted");
+    }
+}
