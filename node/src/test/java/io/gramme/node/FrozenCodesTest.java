@@ -93,7 +93,7 @@ class FrozenCodesTest {
             unknown-member, already-known, invalid-value, no-nodes, too-few-nodes, unsafe-row, no-index-left, \
             superseded, no-target, nothing-to-do, group-has-majority, still-needed, epochs-exhausted
             waiting, streaming, disk-full, checking, checked, over
-            quorum, voters, zone-quorum, zone-voters, spare, backup-agent
+            quorum, voters, bucket-quorum, zone-quorum, zone-voters, spare, backup-agent
             ring-conflict, reload-failed, log-file, wrong-region, unreadable-metadata, stray-node, \
             copied-directory, settings-conflict
             """;

@@ -10,9 +10,13 @@ import io.gramme.node.base.metrics.ClusterHealthSample;
 import io.gramme.node.base.metrics.Staleness;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.topology.ReplacementStatus;
+import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.node.replication.repair.Agreement;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /** Collects a node's signals from its components, for the admin routes, the metrics and the simulator. Control loop only. */
@@ -43,8 +47,16 @@ public final class NodeHealth {
     }
 
     static HealthInputs inputs(Node node) {
+        CoordinatorSettings quorums = ShardAdapters.coordinatorSettings(node.config, node.ports.maxRecordBytes());
+        Map<CoordinatorSettings, String> bucketQuorums = new HashMap<>();
+        node.metadataMaps.buckets().forEach((name, settings) -> {
+            if (!settings.policy().isDropped()) {
+                bucketQuorums.putIfAbsent(quorums.withQuorumsOf(settings), new String(name, StandardCharsets.UTF_8));
+            }
+        });
+        bucketQuorums.remove(quorums);
         return new HealthInputs(
-                ShardAdapters.coordinatorSettings(node.config, node.ports.maxRecordBytes()),
+                quorums,
                 node.membership().reports().unjoinedWithKeys(),
                 lag(node),
                 node.rebalancer().replacement(),
@@ -54,7 +66,8 @@ public final class NodeHealth {
                         Version.TEXT,
                         node.shards.usage().warnings(),
                         node.events().warnings(),
-                        node.audit().isFailing()));
+                        node.audit().isFailing(),
+                        bucketQuorums));
     }
 
     /** Thread-safe. */

@@ -87,6 +87,37 @@ class KnownCausesSimTest {
     }
 
     @Test
+    void aSpareDoesNotReplaceAMemberThatOnlyHasTheWrongSecret() {
+        cluster.startNodes(0, 1, 2);
+        int spare = nodes.add();
+        nodes.specs().get(spare).with("node.replaceAfter", "2m");
+        cluster.startNodes(spare);
+        nodes.kill(2);
+        nodes.specs().get(2).with("cluster.secret", "a secret of the next round");
+        cluster.startWithoutWaiting(2);
+        cluster.run(Duration.ofMinutes(6));
+        assertThat(status(0).at("/replacement/outage/brake").asText()).isEqualTo("not-dead");
+
+        nodes.kill(2);
+        cluster.run(Duration.ofMinutes(4));
+        assertThat(status(0).path("members").findValuesAsText("name"))
+                .contains("n4")
+                .doesNotContain("n3");
+    }
+
+    @Test
+    void oneNodeAgainstAnotherBlamesNeitherAndNamesTheAbsentThird() {
+        cluster.startNodes(0, 1, 2);
+        List.of(0, 1).forEach(nodes::stop);
+        restartWithSecret(2, "a secret of the next round");
+        cluster.startWithoutWaiting(0);
+        cluster.run(Duration.ofSeconds(30));
+
+        assertThat(troubles(0)).contains("n3 wrong-secret", "n2 unknown");
+        assertThat(status(0).path("reasons").toString()).contains("whichever of n1 and n3 differs");
+    }
+
+    @Test
     void alarmsThatNeedAnOperatorStayInTheStatusOfAHealthyCluster() {
         cluster.startNodes(0, 1, 2);
         int stray = nodes.add();

@@ -120,6 +120,15 @@ class SingleFailureSimTest {
     }
 
     @Test
+    void aBucketThatNeedsAllOwnersIsARisk() {
+        start("abc");
+        cluster.data(0).send("PUT", "/v1/buckets/relaxed", "{\"r\":1}");
+        assertThat(risks()).containsExactly("spare[n1,n2,n3]");
+        cluster.data(0).send("PUT", "/v1/buckets/strict", "{\"r\":3}");
+        awaitRisks("bucket-quorum[n1,n2,n3]", "spare[n1,n2,n3]");
+    }
+
+    @Test
     void aZoneWithTwoOfThreeNodesIsARisk() {
         start("aab");
         assertThat(risks()).containsExactly("zone-quorum[n1,n2]", "zone-voters[n1,n2]", "spare[n1,n2,n3]");

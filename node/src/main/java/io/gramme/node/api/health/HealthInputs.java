@@ -5,6 +5,7 @@ import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.topology.ReplacementStatus;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The facts that determine health, in addition to the cluster view.
@@ -23,6 +24,7 @@ public record HealthInputs(
     /**
      * What only this node knows about itself.
      *
+     * @param bucketQuorums the quorums that buckets set, each with the name of one such bucket
      * @param limits the limits on buckets that it has reached
      */
     public record Local(
@@ -30,8 +32,9 @@ public record HealthInputs(
             String release,
             List<BackupStatus.Alarm> limits,
             List<ClusterEvents.Raised> raised,
-            boolean isAuditFailing) {
-        static final Local NONE = new Local("", "", List.of(), List.of(), false);
+            boolean isAuditFailing,
+            Map<CoordinatorSettings, String> bucketQuorums) {
+        static final Local NONE = new Local("", "", List.of(), List.of(), false, Map.of());
     }
 
     public HealthInputs(CoordinatorSettings quorums, List<String> unjoinedWithKeys, ReplicationLag lag) {

@@ -42,9 +42,9 @@ final class HealthReasons {
                     "stop it, and empty its data directory if it should join again");
         } else if (view.isStuck()) {
             addCondition(reasons, selfName, Condition.SHARD_STUCK);
-        } else if (refusing.isSelfExcluded()) {
+        } else if (refusing.isOutnumbered()) {
             boolean isSecret = refusing.hasOtherSecret(refusing.all().get(0));
-            addRefusal(reasons, selfName, isSecret, "cannot connect to " + refusing.describe());
+            addRefusal(reasons, selfName, selfName, isSecret, "cannot connect to " + refusing.describe());
         }
         if (reasons.isEmpty()) {
             addDrained(reasons, ring, local);
@@ -53,10 +53,11 @@ final class HealthReasons {
         return reasons;
     }
 
-    private static void addRefusal(List<HealthReason> reasons, String member, boolean isSecret, String text) {
+    private static void addRefusal(
+            List<HealthReason> reasons, String member, String suspect, boolean isSecret, String text) {
         String remedy = isSecret
-                ? "give " + member + " the cluster.secret of the other nodes"
-                : "give " + member + " the release of the other nodes and a direct connection to them";
+                ? "give " + suspect + " the cluster.secret of the other nodes"
+                : "give " + suspect + " the release of the other nodes and a direct connection to them";
         add(
                 reasons,
                 member,
@@ -100,7 +101,10 @@ final class HealthReasons {
             if (refusing.contains(member)) {
                 String text =
                         "is running, but " + selfName + " cannot connect to it, because " + refusing.cause(member);
-                addRefusal(reasons, member.name(), refusing.hasOtherSecret(member), text);
+                String suspect = refusing.isTied()
+                        ? "whichever of " + selfName + " and " + member.name() + " differs"
+                        : member.name();
+                addRefusal(reasons, member.name(), suspect, refusing.hasOtherSecret(member), text);
                 continue;
             } else if (regions.isInUnreachableRegion(member)) {
                 continue;

@@ -31,11 +31,12 @@ public record HealthWarning(HealthReason reason, OptionalLong sinceMillis, boole
             }
         }
         for (String spare : inputs.replacement().deadSpares()) {
-            warnings.add(observed(
-                    spare,
-                    "spare-dead",
-                    spare + ", a spare, is dead or unresponsive, and replaces no member",
-                    "gramme node start on its machine; otherwise the cluster forgets it after three days"));
+            warnings.add(
+                    observed(
+                            spare,
+                            "spare-dead",
+                            spare + ", a spare, is dead or unresponsive, and replaces no member",
+                            "on its machine, gramme node start, or gramme doctor if it runs; otherwise the cluster forgets it after three days"));
         }
         if (inputs.backup().isAgentOlderThan(inputs.local().release())) {
             warnings.add(observed(

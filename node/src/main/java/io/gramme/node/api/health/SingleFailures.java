@@ -6,6 +6,7 @@ import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.membership.PeerProblem;
 import io.gramme.node.cluster.topology.Brake;
+import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
 import io.gramme.ring.Region;
@@ -37,6 +38,7 @@ public final class SingleFailures {
     public enum Kind {
         QUORUM("quorum"),
         VOTERS("voters"),
+        BUCKET_QUORUM("bucket-quorum"),
         ZONE_QUORUM("zone-quorum"),
         ZONE_VOTERS("zone-voters"),
         SPARE("spare"),
@@ -66,10 +68,11 @@ public final class SingleFailures {
     public static SingleFailures of(ClusterView view, Ring ring, HealthInputs inputs) {
         SingleFailures failures = new SingleFailures(view, ring, inputs);
         failures.checkNodes();
+        failures.checkBuckets();
         ring.regions().all().forEach(failures::checkZones);
         failures.checkSpares();
         failures.checkBackupAgent();
-        failures.risks.sort(Comparator.comparing(Risk::kind));
+        failures.risks.sort(Comparator.comparing(Risk::kind).thenComparing(Risk::text));
         return failures;
     }
 
@@ -93,8 +96,9 @@ public final class SingleFailures {
 
     private void checkNodes() {
         List<Member> up = ring.members().all().stream().filter(this::isUp).toList();
-        List<String> forQuorum = names(
-                up.stream().filter(member -> !keepsQuorums(List.of(member))).toList());
+        List<String> forQuorum = names(up.stream()
+                .filter(member -> !keepsQuorums(List.of(member), inputs.quorums()))
+                .toList());
         List<String> forVotes =
                 names(up.stream().filter(member -> !keepsVotes(List.of(member))).toList());
         if (!forQuorum.isEmpty()) {
@@ -113,6 +117,24 @@ public final class SingleFailures {
         }
     }
 
+    /** One risk stands for all buckets that have the same quorums. */
+    private void checkBuckets() {
+        List<Member> up = ring.members().all().stream().filter(this::isUp).toList();
+        inputs.local().bucketQuorums().forEach((quorums, bucket) -> {
+            List<String> names = names(up.stream()
+                    .filter(member -> !has(Kind.QUORUM, member.name()) && !keepsQuorums(List.of(member), quorums))
+                    .toList());
+            if (!names.isEmpty()) {
+                risks.add(new Risk(
+                        Kind.BUCKET_QUORUM,
+                        names,
+                        ifOneFails(names, up.size()) + "buckets with the quorums of " + bucket
+                                + " refuse some requests",
+                        "lower their r, w, pr or pw with gramme bucket set, unless this is intended"));
+            }
+        });
+    }
+
     /** A region of one zone claims no protection, and a risk that one of a zone's nodes has is not repeated. */
     private void checkZones(Region region) {
         Map<String, List<Member>> zones = ring.members().activeIn(region.id()).stream()
@@ -126,7 +148,7 @@ public final class SingleFailures {
             List<String> names = names(members);
             String ifFails =
                     "if zone " + zone + (ring.regions().isMultiRegion() ? " of " + region.name() : "") + " fails, ";
-            if (names.stream().noneMatch(name -> has(Kind.QUORUM, name)) && !keepsQuorums(members)) {
+            if (names.stream().noneMatch(name -> has(Kind.QUORUM, name)) && !keepsQuorums(members, inputs.quorums())) {
                 risks.add(new Risk(Kind.ZONE_QUORUM, names, ifFails + "some partitions have no quorum", remedy));
             }
             if (names.stream().noneMatch(name -> has(Kind.VOTERS, name)) && !keepsVotes(members)) {
@@ -161,10 +183,10 @@ public final class SingleFailures {
     }
 
     /** @param failed members of one region */
-    private boolean keepsQuorums(List<Member> failed) {
+    private boolean keepsQuorums(List<Member> failed, CoordinatorSettings quorums) {
         Set<Integer> nodes = failed.stream().map(Member::index).collect(Collectors.toSet());
         Ring region = ring.seenFromRegion(failed.get(0).region());
-        Availability after = new Availability(view, region, inputs.quorums(), nodes);
+        Availability after = new Availability(view, region, quorums, nodes);
         StrongHealth strong = new StrongHealth(view, ring);
         boolean isServing = region.region().isServing();
         return IntStream.range(0, ring.shape().partitions().count())

@@ -51,8 +51,18 @@ public final class Presence {
      * The members by ascending index, and the spares by ascending id.
      *
      * @param deadSpares the names of the spares that have crashed or are cut off, and that no live node has taken
+     * @param refusing the members that look down, but run and refuse connections
      */
-    public record Observation(Ring ring, List<Observed> members, List<Spare> spares, List<String> deadSpares) {}
+    public record Observation(
+            Ring ring, List<Observed> members, List<Spare> spares, List<String> deadSpares, List<Member> refusing) {
+        public Observation(Ring ring, List<Observed> members, List<Spare> spares, List<String> deadSpares) {
+            this(ring, members, spares, deadSpares, List.of());
+        }
+
+        public Observation with(RefusingMembers refusals) {
+            return new Observation(ring, members, spares, deadSpares, refusals.all());
+        }
+    }
 
     /** A count continues while this is unchanged. A node that was up between two observations has a new incarnation. */
     private record Phase(boolean up, @Nullable ProcessId process, long incarnation) {}

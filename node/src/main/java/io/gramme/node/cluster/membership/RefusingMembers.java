@@ -5,6 +5,7 @@ import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,23 +40,32 @@ public record RefusingMembers(ClusterView view, Ring ring) {
         return Objects.requireNonNull(verdict(member)).description();
     }
 
-    /**
-     * Whether this node is probably the misconfigured one: it has met no member since its start, or more members of its
-     * region refuse it than are up.
-     */
+    /** Whether this node cannot serve: it is outnumbered, or is refused and has met no member since its start. */
     public boolean isSelfExcluded() {
-        List<Member> refusing = all();
-        if (refusing.isEmpty()) {
-            return false;
-        }
+        return !all().isEmpty()
+                && (isOutnumbered()
+                        || ring.members().all().stream()
+                                .filter(member -> member.index() != view.selfIndex())
+                                .allMatch(member -> view.peer(member.index()).liveness() == Liveness.UNKNOWN));
+    }
+
+    /** Whether more members of its region refuse this node than are up, so that it is probably the misconfigured one. */
+    public boolean isOutnumbered() {
+        return localCount(this::contains) > agreeingCount();
+    }
+
+    /** Whether either side may be the misconfigured one. */
+    public boolean isTied() {
+        return localCount(this::contains) == agreeingCount();
+    }
+
+    private long agreeingCount() {
         OwnerLiveness liveness = new OwnerLiveness(view, ring);
-        long up = ring.localMembers().stream()
-                .filter(member -> liveness.isUp(member.index()) && !contains(member))
-                .count();
-        return refusing.stream().filter(member -> ring.isLocal(member.index())).count() > up
-                || ring.members().all().stream()
-                        .filter(member -> member.index() != view.selfIndex())
-                        .allMatch(member -> view.peer(member.index()).liveness() == Liveness.UNKNOWN);
+        return localCount(member -> liveness.isUp(member.index()) && !contains(member));
+    }
+
+    private long localCount(Predicate<Member> filter) {
+        return ring.localMembers().stream().filter(filter).count();
     }
 
     /** Names the members, and the cause of the first one's refusal. There must be one. */

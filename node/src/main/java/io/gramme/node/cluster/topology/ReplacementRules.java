@@ -59,6 +59,7 @@ final class ReplacementRules {
     private final List<Observed> members;
     private final List<Spare> spares;
     private final Observed down;
+    private final boolean isRefusing;
     private final @Nullable Spare spare;
     private final long lastDelayMillis;
 
@@ -67,6 +68,7 @@ final class ReplacementRules {
         this.ring = observation.ring();
         this.members = observation.members();
         this.down = down;
+        this.isRefusing = observation.refusing().contains(down.member());
         this.spares = observation.spares();
         this.spare = chooseSpare(turn);
     }
@@ -247,7 +249,9 @@ final class ReplacementRules {
 
     private @Nullable Brake checkSpare(Spare chosen) {
         String name = chosen.node().name();
-        if (down.liveness() != Liveness.DEAD && !isNamesake(chosen, down.member())) {
+        if (isRefusing) {
+            return new Brake(Kind.NOT_DEAD, "it is running, and only refuses connections; correct that, or stop it");
+        } else if (down.liveness() != Liveness.DEAD && !isNamesake(chosen, down.member())) {
             return new Brake(
                     Kind.NOT_DEAD,
                     (down.liveness() == Liveness.LEFT ? "it was" : "it may have been")

@@ -16,8 +16,9 @@ import java.util.stream.Collectors;
 
 /**
  * Repairs the ring of this node's region without an operator: it exchanges dead voters, spreads the voters over the
- * zones, and drives the {@link Replacer}. Every member observes, and the first live one proposes. If two consider
- * themselves first, the ring's register decides. A restored member also regains its own vote here. Confined to the control loop.
+ * zones, and drives the {@link Replacer}. Every member observes, and the first live one proposes.  If two consider
+ * themselves first, the ring's register decides. A restored member also regains its own vote here. Confined to the
+ * control loop.
  */
 public final class SelfHealing {
     private static final long CHECK_INTERVAL_MILLIS = 1_000;
@@ -85,7 +86,8 @@ public final class SelfHealing {
         // The members ignore a removed node, so it would report all of them as down.
         return proposer.isRemoved(ring)
                 ? new Observation(ring, List.of(), List.of(), List.of())
-                : presence.observe(ring, proposer.membership().members(), clock.monotonicMillis());
+                : presence.observe(ring, proposer.membership().members(), clock.monotonicMillis())
+                        .with(proposer.refusingMembers(ring));
     }
 
     /** The proposer must own partitions, because it estimates sizes from them. */

@@ -1,6 +1,8 @@
 package io.gramme.node.replication.coordinator;
 
+import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.store.causality.RecordCodec;
+import java.util.Objects;
 
 /**
  * A node's default quorums and replica timeouts.
@@ -33,6 +35,21 @@ public record CoordinatorSettings(
     /** Majorities, sloppy quorum; 1.5 s replica timeout; fallbacks are contacted after 250 ms. */
     public static final CoordinatorSettings DEFAULT =
             new CoordinatorSettings(MAJORITY, MAJORITY, 0, 0, true, 1_500, 250, 1_000, 1 << 20, 32 << 20);
+
+    /** Returns these settings with a bucket's own quorums. */
+    public CoordinatorSettings withQuorumsOf(BucketSettings bucket) {
+        return new CoordinatorSettings(
+                Objects.requireNonNullElse(bucket.r(), r),
+                Objects.requireNonNullElse(bucket.w(), w),
+                Objects.requireNonNullElse(bucket.pr(), pr),
+                Objects.requireNonNullElse(bucket.pw(), pw),
+                Objects.requireNonNullElse(bucket.sloppy(), sloppy),
+                replicaTimeoutMillis,
+                fallbackDelayMillis,
+                hedgeReadsFrom,
+                maxValueBytes,
+                maxRecordBytes);
+    }
 
     /** The size to which a write may grow a record. Clients get half, so that concurrent writes can be merged. */
     public long maxWrittenBytes(WriteRequest.Options options) {
