@@ -99,6 +99,15 @@ class InstalledNodesIT {
     }
 
     @Test
+    void restartStartsANodeThatHadToBeKilled() throws IOException, InterruptedException {
+        runOk(1, "node start");
+        String pid = Files.readString(node(1).resolve("pid")).split(" ", -1)[0];
+        assertThat(new ProcessBuilder("kill", "-STOP", pid).start().waitFor()).isZero();
+
+        assertThat(runOk(1, "node restart").err()).contains("was killed", "has restarted");
+    }
+
+    @Test
     void startNamesACertificateThatTheCliDoesNotTrustAndItsAdviceWorks() throws IOException {
         Path companyCaDir = dir.resolve("company");
         runOk(1, "cert authority --dir " + companyCaDir);

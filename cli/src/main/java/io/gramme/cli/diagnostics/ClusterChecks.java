@@ -132,7 +132,8 @@ public final class ClusterChecks {
     private static List<Finding> checkSetup(String name, CliResponse config) {
         return config.isSuccess()
                 ? Json.list(
-                        config.json().path("warnings"), warning -> Finding.warn("setup " + name, warning.asText(), ""))
+                        config.json().path("warnings"),
+                        warning -> Finding.warn("setup " + name, "at its last start: " + warning.asText(), ""))
                 : List.of();
     }
 

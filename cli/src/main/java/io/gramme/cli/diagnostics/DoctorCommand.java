@@ -55,11 +55,11 @@ public final class DoctorCommand implements Callable<Integer> {
             anyFailed |= finding.verdict() == Finding.Verdict.FAIL;
         }
         cli.console().document(document, table::text);
-        for (Finding finding : findings) {
-            if (!finding.advice().isEmpty()) {
-                cli.console().suggestNext(finding.check() + ": " + finding.advice());
-            }
-        }
+        findings.stream()
+                .filter(finding -> !finding.advice().isEmpty())
+                .map(finding -> finding.check() + ": " + finding.advice())
+                .distinct()
+                .forEach(cli.console()::suggestNext);
         return anyFailed ? ExitCodes.UNHEALTHY : ExitCodes.OK;
     }
 

@@ -116,7 +116,13 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
                             + ", or under systemd: sudo systemctl start gramme");
         }
         InstalledNodeStarter starter = new InstalledNodeStarter(cli, node);
-        node.managedDirectory().stop(node.name(), cli.timeoutOr(Duration.ZERO));
+        try {
+            node.managedDirectory().stop(node.name(), cli.timeoutOr(Duration.ZERO));
+        } catch (CommandFailure failure) {
+            // A hung node is the usual reason for a restart. This fails again if the process is out of reach.
+            node.managedDirectory().stop(node.name(), true);
+            cli.console().warn(String.valueOf(failure.getMessage()));
+        }
         starter.start();
         InstalledNodeStarter.StartupState status = starter.awaitCluster(false);
         cli.console().reportSuccess(node.name() + " has restarted at " + node.dataUri());

@@ -225,7 +225,8 @@ final class HealthReasons {
         return switch (condition) {
             case DISK_FULL ->
                 "gramme node compact " + name + " reclaims dead space; gramme node info " + name
-                        + " shows how much; a snapshot keeps deleted data on the disk; or add a node";
+                        + " shows how much; a snapshot keeps deleted data on the disk; or add a node; if df shows"
+                        + " free space, raise storage.highWatermark or set storage.maxHeadroom";
             case SHARD_STUCK -> "gramme debug bundle to save a thread dump, then gramme node restart on its machine";
             case RESTORED -> "gramme cluster events --node " + name + "; it needs a majority of the nodes";
             case UNTRUSTED ->

@@ -22,12 +22,13 @@ public record HealthWarning(HealthReason reason, OptionalLong sinceMillis, boole
                 view.selfIndex() == ClusterView.NOT_JOINED ? inputs.local().name() : view.selfName(), inputs.local());
         for (Member member : ring.members().all()) {
             if (view.peer(member.index()).conditions().contains(Condition.CERTIFICATE_HOST)) {
-                warnings.add(observed(
-                        member.name(),
-                        Condition.CERTIFICATE_HOST.text(),
-                        member.name() + " has a certificate that is not valid for its address, "
-                                + member.addresses().data() + ", so clients that connect there reject it",
-                        "replace its tls.cert with a certificate for that host, or correct its listen.advertise"));
+                warnings.add(
+                        observed(
+                                member.name(),
+                                Condition.CERTIFICATE_HOST.text(),
+                                member.name() + " has a certificate that is not valid for its address, "
+                                        + member.addresses().data() + ", so clients that connect there reject it",
+                                "replace its tls.cert with one for that host, as from gramme cert node, or correct its listen.advertise"));
             }
         }
         for (String spare : inputs.replacement().deadSpares()) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a request's {@code Gramme-Cluster} with this node's cluster. This precedes authentication, so that a client
- * can check an address before it sends its token there. It reveals the id to nobody who does not know it.
+ * can check an address before it sends its token there. It never reveals the id.
  */
 final class ClusterCheck {
     private ClusterCheck() {}
