@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Agent {
     private final AgentContext context;
+    private final Standby standby;
     private @Nullable Session session;
     private long pollDueMillis;
     private long reportDueMillis;
     private long lookupDueMillis;
-    private long standbyDueMillis = Long.MIN_VALUE;
     private String lookedUp = "";
     private boolean polling;
     private boolean takingOver;
@@ -29,6 +29,7 @@ public final class Agent {
 
     public Agent(AgentPorts ports, Repository repository, AgentSettings settings) {
         this.context = new AgentContext(ports, repository, settings);
+        this.standby = new Standby(context);
         this.pollDueMillis = context.now();
         this.reportDueMillis = pollDueMillis;
         this.lookupDueMillis = pollDueMillis;
@@ -109,8 +110,8 @@ public final class Agent {
             continueSession(active, source, hasRival);
         } else if (hasRival) {
             logState("Another agent has reported within the last "
-                    + context.settings().takeoverMillis() / 1_000 + " s; waiting to take over.");
-            reportStandby(source);
+                    + context.settings().takeoverMillis() / 1_000 + " s; " + standby.describe());
+            standby.onSource(source);
         } else if (!takingOver && !stopping) {
             takeOver(source);
         }
@@ -167,13 +168,6 @@ public final class Agent {
             active.report(true);
         } else if (!active.isCommitting() && isReportDue()) {
             active.report(false);
-        }
-    }
-
-    private void reportStandby(Source source) {
-        if (source.countsStandbys() && context.isKeyUsable() && context.now() >= standbyDueMillis) {
-            standbyDueMillis = context.now() + context.settings().takeoverMillis();
-            context.report(JsonNodeFactory.instance.objectNode().put("standbyFor", source.agent()));
         }
     }
 

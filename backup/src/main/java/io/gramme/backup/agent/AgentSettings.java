@@ -41,6 +41,11 @@ public record AgentSettings(
         return takeoverMillis / 2;
     }
 
+    /** How long a standby relies on a test write. Each is a billed request, and a write-once store keeps its object. */
+    long writeTestMillis() {
+        return 20 * takeoverMillis;
+    }
+
     /** The interval of the checks that the location still holds the backup. */
     long inspectionMillis() {
         return 2 * takeoverMillis;

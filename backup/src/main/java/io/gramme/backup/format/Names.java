@@ -29,6 +29,11 @@ public final class Names {
         return dataPrefix(generation) + id;
     }
 
+    /** A directory of their own keeps undeletable test objects out of the lists of the top level. */
+    public static String writeTest(String id) {
+        return "write-tests/" + id;
+    }
+
     public static String generationOf(String object) {
         return object.substring(0, Math.max(0, object.indexOf('/')));
     }

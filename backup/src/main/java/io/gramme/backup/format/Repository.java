@@ -207,6 +207,16 @@ public final class Repository {
         return objects;
     }
 
+    /** Stores and deletes a small object. The id must be new, because a write-once store refuses an overwrite. */
+    public void testWrite(String id) throws IOException {
+        store.put(Names.writeTest(id), new byte[1]);
+        try {
+            store.delete(Names.writeTest(id));
+        } catch (IOException e) {
+            // Commits need no deletes, and a write-once store refuses them.
+        }
+    }
+
     public void putCommit(Commit commit) throws IOException {
         byte[] block = Encoding.encode(keyForWriting(), Encoding.JSON.writeValueAsBytes(commit), commit.name(), 0);
         WriteOnce.put(store, commit.name(), block, () -> readCommit(commit.name()));

@@ -1,5 +1,6 @@
 package io.gramme.chaos.backup;
 
+import io.gramme.backup.format.Names;
 import io.gramme.backup.store.ObjectStore;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
@@ -110,8 +111,11 @@ final class SimStore implements ObjectStore {
         if (fails()) {
             throw new IOException("the delete of " + name + " was refused");
         }
-        hasDeleted = true;
-        coverage.accept(CoverageEvent.BACKUP_OBJECT_DELETED);
+        // Only the retention's deletes may excuse a time that cannot be restored.
+        if (!name.startsWith(Names.writeTest(""))) {
+            hasDeleted = true;
+            coverage.accept(CoverageEvent.BACKUP_OBJECT_DELETED);
+        }
         objects.remove(name);
     }
 }
