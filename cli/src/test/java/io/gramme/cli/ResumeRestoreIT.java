@@ -111,7 +111,7 @@ class ResumeRestoreIT extends FakeNodeRestore {
         on("POST /v1/batch", "{'results':[{'status':204},{'status':204}]}");
         String printed = commandAfter(
                 "resume it with", restore("b --in-place --no-undo -y --at " + ACCIDENT + " --until " + UNTIL));
-        String restored = sibling("bad", NOW).replace("{", "{'contentType':'text/plain; charset=utf-8',");
+        String restored = restored("bad", NOW);
         String ofClient = sibling("of a client", NOW + 5_000);
         backup.commit(NOW + 10_000, event("b", "k", restored), event("b", "changed", ofClient));
         setTime(NOW + 10_000);
@@ -121,6 +121,86 @@ class ResumeRestoreIT extends FakeNodeRestore {
                 printed.replace(Instant.ofEpochMilli(ACCIDENT).toString(), Long.toString(BEFORE)) + " --dry-run -v");
 
         assertThat(corrected.err()).contains("replace b/k", "spare b/changed");
+    }
+
+    @Test
+    void thePrintedCommandCoversEveryCorrectedRun() throws IOException {
+        backup.commit(BEFORE - 1_000, value("b", "k", "v1"), value("b", "once", "v1"));
+        backup.commit(BEFORE, value("b", "k", "v2"), value("b", "once", "v2"));
+        backup.commit(ACCIDENT, value("b", "k", "v3"));
+        backup.commit(UNTIL, deletedAt("k", UNTIL), deletedAt("once", UNTIL));
+        on("POST /v1/batch", "{'results':[{'status':204},{'status':204}]}");
+        String options = "b --in-place --no-undo -y --until " + UNTIL + " --at ";
+        String first = commandAfter("resume it with", restore(options + ACCIDENT));
+        commitAndList(NOW + 10_000, restored("v3", NOW), restored("v2", NOW));
+        on("POST /v1/batch", "{'results':[{'status':204}]}");
+
+        // The second run knows the first from this machine's history, or from the token.
+        List<Result> seconds = List.of(restore(options + BEFORE), followOnAnotherMachine(withTime(first, BEFORE)));
+        commitAndList(NOW + 20_000, restored("v2", NOW + 10_000), restored("v2", NOW));
+
+        for (Result second : seconds) {
+            String third = withTime(commandAfter("resume it with", second), BEFORE - 1_000);
+            assertThat(followOnAnotherMachine(third + " --dry-run").out()).contains("replacements: 2", "spared: 0");
+        }
+    }
+
+    private static String withTime(String printed, long atMillis) {
+        return printed.replaceFirst("--at \\S+", "--at " + atMillis);
+    }
+
+    private static String restored(String text, long millis) {
+        return sibling(text, millis).replace("{", "{'contentType':'text/plain; charset=utf-8',");
+    }
+
+    private void commitAndList(long millis, String ofK, String ofOnce) throws IOException {
+        backup.commit(millis, event("b", "k", ofK), event("b", "once", ofOnce));
+        setTime(millis);
+        setLiveKeys("{'key':'k','siblings':[" + ofK + "]},{'key':'once','siblings':[" + ofOnce + "]}");
+    }
+
+    @Test
+    void theCommandThatKeepsExistingKeysSucceedsIfTheBackupHasThemToo() throws IOException {
+        backup.commit(BEFORE, value("b", "alice", "old"), value("b", "bob", "old"));
+        setLiveKeys("{'key':'bob','siblings':[{'text':'of a client'}]}");
+        on("POST /v1/batch", "{'results':[{'status':204}]}");
+
+        for (String selection : List.of("b --into b", "--all")) {
+            Result first = followOnAnotherMachine(commandAfter("saved settings", restore(selection + " --latest -y")));
+            Result resumed = followOnAnotherMachine(commandAfter("resume it with", first) + " -v");
+
+            assertThat(List.of(first.code(), resumed.code())).as("%s", first).containsOnly(0);
+            assertThat(resumed.err()).contains("are kept (1)", "spare b/bob").doesNotContain("conflict:");
+        }
+        assertThat(bodies("POST /v1/batch")).hasSize(4).noneMatch(body -> body.contains("bob"));
+    }
+
+    @Test
+    void anExistingKeyOfAMergeBucketIsKeptEvenIfTheFirstCommandIsRepeated() throws IOException {
+        backup.settings("b", "{'siblings':'merge'}");
+        backup.commit(BEFORE, value("b", "alice", "old"), value("b", "bob", "one", "two"));
+        on("GET /v1/buckets/b", "{'siblings':'merge'}");
+        setLiveKeys("{'key':'bob','siblings':[{'text':'of a client'}]}");
+        on("POST /v1/batch", "{'results':[{'status':412}]}");
+
+        Result raced = followOnAnotherMachine(commandAfter("saved settings", restore("--all --latest -y")));
+
+        assertThat(raced.err()).contains("are kept (1)", "to keep these keys").doesNotContain("delete the keys");
+        assertThat(restore("--all --latest -y").err()).contains("are kept (1)");
+        assertThat(bodies("POST /v1/batch")).hasSize(2).noneMatch(body -> body.contains("bob"));
+    }
+
+    @Test
+    void anOrdinaryResumedRestoreReportsAKeyWithAnotherValue() throws IOException {
+        backup.commit(BEFORE, value("b", "bob", "old"));
+        on("POST /v1/batch", "{'results':[{'status':412}]}");
+        String printed = commandAfter("resume it with", restore("--all --latest -y"));
+        setLiveKeys("{'key':'bob','siblings':[{'text':'of a client'}]}");
+
+        Result resumed = followOnAnotherMachine(printed);
+
+        assertThat(resumed.code()).isOne();
+        assertThat(resumed.err()).contains("conflict: b/bob", "delete the keys");
     }
 
     @Test

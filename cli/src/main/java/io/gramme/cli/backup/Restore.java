@@ -18,7 +18,9 @@ import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -52,6 +54,9 @@ final class Restore {
     /** The command that continues this restore on any machine. */
     private final String resume;
 
+    /** The command that restores only the keys that the target lacks. */
+    private final String addMissing;
+
     /** The refusal of a target that is not empty, which may turn out to lack only the tokens. */
     private @Nullable CommandFailure notEmpty;
 
@@ -74,7 +79,7 @@ final class Restore {
             checkInPlace();
         }
         this.point = selection.point(catalog, startMillis);
-        // In place, the token also identifies the first run to one with a corrected time.
+        // In place, the token also identifies the earlier runs to one with a corrected time.
         String target =
                 Arrays.asList(cluster.id(), repository.cluster(), selection.name, selection.prefix, command.into)
                         + (command.inPlace ? "" : " " + point.atMillis());
@@ -86,8 +91,23 @@ final class Restore {
         String job = Arrays.asList(selection.name, selection.prefix, times, command.into)
                 .toString();
         this.note = new RestoreNote(console, startMillis, given, repository.cluster(), cluster.id(), job);
-        ResumeToken token = given == null ? new ResumeToken(note.firstRunMillis, point.atMillis(), untilMillis) : given;
-        this.resume = command.resumeCommand(times, token.format(target));
+        List<ResumeToken.Attempt> runs = new ArrayList<>(given == null ? correctedRuns() : given.attempts());
+        runs.add(new ResumeToken.Attempt(
+                runs.isEmpty() ? note.firstRunMillis : startMillis, point.atMillis(), untilMillis));
+        this.resume = command.resumeCommand(
+                times, ResumeToken.of(runs, note.keepsKeys).format(target));
+        this.addMissing =
+                command.resumeCommand(times, ResumeToken.of(runs, true).format(target));
+    }
+
+    /** This machine's runs with the same selection whose writes this one corrects, oldest first. */
+    private List<ResumeToken.Attempt> correctedRuns() {
+        return history.runs().stream()
+                .filter(run -> later != null && !run.endedBefore(later.untilMillis))
+                .filter(run -> run.keys().equals(selection.keyFilter()) && run.withStrong() != command.noStrong)
+                .map(ResumeToken.Attempt::of)
+                .sorted(Comparator.comparingLong(ResumeToken.Attempt::startMillis))
+                .toList();
     }
 
     private void checkInPlace() {
@@ -115,7 +135,7 @@ final class Restore {
         BackupSelection.awaitCommit(catalog, command.noUndo ? untilMillis : startMillis, startMillis);
         List<RestoreHistory.Run> runs = token == null
                 ? history.runs()
-                : history.runsWith(token.toRun(startMillis, selection.keyFilter(), !command.noStrong));
+                : history.runsWith(token.toRuns(startMillis, selection.keyFilter(), !command.noStrong));
         return new LaterChanges(repository, untilMillis, selection.allowGap, runs);
     }
 
@@ -131,6 +151,7 @@ final class Restore {
                     saved,
                     point.atMillis(),
                     later,
+                    note.keepsKeys,
                     cluster.timeMillis(),
                     shiftMillis,
                     newFence,
@@ -202,7 +223,7 @@ final class Restore {
                         "restore into an empty " + (selection.all ? "cluster" : "bucket")
                                 + (repository.cluster().equals(cluster.id()) ? ", use --in-place on a bucket" : "")
                                 + ", or resume a restore with the command that it printed"
-                                + "\nto keep its keys, and add the missing ones and the saved settings: " + resume
+                                + "\nto keep its keys, and add the missing ones and the saved settings: " + addMissing
                                 + (command.tokens ? "\nto restore only the tokens: " + command.tokensCommand() : ""));
                 if (!command.tokens) {
                     throw notEmpty;
@@ -288,7 +309,13 @@ final class Restore {
         }
         if (later != null && plan.count(RestoreAction.SPARE) > 0) {
             console.warn("keys that changed after --until are left as they are (" + plan.count(RestoreAction.SPARE)
-                    + "); -v names them. If a restore on another machine wrote them, add the --resume that it printed");
+                    + "); -v names them"
+                    + (command.resume == null
+                            ? ". If a restore on another machine wrote them, add the --resume that it printed"
+                            : ""));
+        } else if (note.keepsKeys && plan.count(RestoreAction.SPARE) > 0) {
+            console.warn("existing keys that differ from the backup are kept (" + plan.count(RestoreAction.SPARE)
+                    + "); -v names them");
         }
         if (plan.expiredKeys > 0) {
             console.warn("values that have expired since are left out; --shift-ttl restores them"
@@ -333,18 +360,23 @@ final class Restore {
         report.put("written", written).put("conflicts", conflicts.keys);
         console.document(report, () -> "keys written: " + written + ", conflicts: " + conflicts.keys + "\n");
         if (conflicts.keys > 0) {
-            String remedy = conflicts.keys == conflicts.oversizedKeys
-                    ? "read the saved values with gramme backup export, and put one value into each of these keys"
-                            + ": gramme resolve, then gramme put --replace"
-                    : "stop the writers of these keys, "
-                            + (command.inPlace ? "resolve any oversized ones" : "delete the keys") + " and run "
-                            + resume;
             throw new CommandFailure(
                     ExitCodes.ERROR,
                     "the restore is incomplete: the keys with a conflict do not have their saved state",
-                    remedy);
+                    remedy(conflicts));
         }
         note.delete();
+    }
+
+    private String remedy(Conflicts conflicts) {
+        if (conflicts.keys == conflicts.oversizedKeys) {
+            return "read the saved values with gramme backup export, and put one value into each of these keys"
+                    + ": gramme resolve, then gramme put --replace";
+        } else if (note.keepsKeys) {
+            return "to keep these keys as they are now, run " + resume;
+        }
+        return "stop the writers of these keys, " + (command.inPlace ? "resolve any oversized ones" : "delete the keys")
+                + " and run " + resume;
     }
 
     /** @param oversizedKeys those that another run could not restore either */

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** This user's last restores in place of one bucket, so that a later one can tell their writes from clients'. */
 final class RestoreHistory {
-    private static final int MAX_RUNS = 8;
+    static final int MAX_RUNS = 8;
     private static final int ENTRY_FIELDS = 6;
 
     /** How far the nodes' clocks may differ. */
@@ -52,14 +52,15 @@ final class RestoreHistory {
                 .toList();
     }
 
-    /** Adds a run that is known from a token, unless this machine has recorded it with its exact end. */
-    List<Run> runsWith(Run reported) {
+    /** Adds the runs that are known from a token, unless this machine has recorded them with their exact ends. */
+    List<Run> runsWith(List<Run> reported) {
         List<Run> runs = runs();
-        boolean isKnown = runs.stream()
-                .anyMatch(run -> run.atMillis == reported.atMillis && run.startMillis >= reported.startMillis);
-        return isKnown
-                ? runs
-                : Stream.concat(runs.stream(), Stream.of(reported)).toList();
+        Stream<Run> unknown = reported.stream()
+                .filter(each -> runs.stream()
+                        .noneMatch(run -> run.atMillis == each.atMillis
+                                && run.startMillis >= each.startMillis
+                                && run.startMillis <= each.endMillis));
+        return Stream.concat(runs.stream(), unknown).toList();
     }
 
     /** Adds a run, or replaces the one with the same start. */

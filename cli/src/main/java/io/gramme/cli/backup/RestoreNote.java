@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a repeated command resume on the same machine, without a {@link ResumeToken}. A rerun computes the differences
- * again, so the note only admits a target that is no longer empty, and remembers when the first run began.
+ * again, so the note only admits a target that is no longer empty, and remembers how the first run began.
  */
 final class RestoreNote {
     /**
@@ -19,6 +19,7 @@ final class RestoreNote {
     private static final long RESUME_MILLIS = Duration.ofDays(1).toMillis();
 
     final boolean isResuming;
+    final boolean keepsKeys;
     final long firstRunMillis;
     private final ResumeCheckpoint checkpoint;
 
@@ -29,6 +30,8 @@ final class RestoreNote {
         long startedMillis = token == null ? millisOf(saved, "started") : token.startMillis();
         boolean isRecent = nowMillis - Math.max(startedMillis, millisOf(saved, "lastRun")) < RESUME_MILLIS;
         isResuming = startedMillis > 0 && (isRecent || token != null);
+        keepsKeys =
+                token == null ? isResuming && Boolean.parseBoolean(saved.getProperty("keepsKeys")) : token.keepsKeys();
         firstRunMillis = isResuming ? startedMillis : nowMillis;
         String earlier = "the restore that began at " + PointInTime.format(startedMillis);
         if (isResuming && !isRecent) {
@@ -51,6 +54,7 @@ final class RestoreNote {
         Properties note = new Properties();
         note.setProperty("started", Long.toString(firstRunMillis));
         note.setProperty("lastRun", Long.toString(nowMillis));
+        note.setProperty("keepsKeys", Boolean.toString(keepsKeys));
         checkpoint.save(note);
     }
 

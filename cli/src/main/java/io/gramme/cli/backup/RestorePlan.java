@@ -36,6 +36,7 @@ final class RestorePlan implements Closeable {
      *
      * @param atMillis the time of the saved state
      * @param later the changes to spare
+     * @param keepsKeys whether the target's keys stay as they are, without being conflicts
      * @param shiftMillis moves the saved expiry times to the start of the first run; each write moves them further
      * @param newFence replaces every fence that is not 0, unless it is 0 itself
      * @param majority the owners that must store each write
@@ -45,6 +46,7 @@ final class RestorePlan implements Closeable {
             SavedSettings settings,
             long atMillis,
             @Nullable LaterChanges later,
+            boolean keepsKeys,
             long nowMillis,
             long shiftMillis,
             long newFence,
@@ -85,7 +87,8 @@ final class RestorePlan implements Closeable {
                 .toList();
         expiredKeys += saved.size() < atTheTime.size() ? 1 : 0;
         // A merge bucket shows siblings as one value, which cannot be compared with them.
-        boolean mayOverwrite = rules.command.inPlace || (siblings.equals(DocumentSupport.MERGE) && saved.size() > 1);
+        boolean mayOverwrite = rules.command.inPlace
+                || (!rules.keepsKeys && siblings.equals(DocumentSupport.MERGE) && saved.size() > 1);
         RestoreAction action = rules.later == null
                 ? RestoreAction.decide(saved, mayOverwrite ? null : List.of(), live, false)
                 : rules.later.decide(key, row, saved, live, rules);
@@ -138,7 +141,7 @@ final class RestorePlan implements Closeable {
 
     private void count(KeyId key, RestoreAction action, boolean isSaved) {
         counts.merge(action, 1L, Long::sum);
-        if (action == RestoreAction.SPARE && isSaved && !rules.command.inPlace) {
+        if (action == RestoreAction.SPARE && isSaved && !rules.command.inPlace && !rules.keepsKeys) {
             refuse(key, "the key already has another value");
         } else if (action != RestoreAction.KEEP && console.isVerbose()) {
             console.detail(action.name().toLowerCase(Locale.ROOT) + " " + LiveCluster.describe(targetOf(key)));
