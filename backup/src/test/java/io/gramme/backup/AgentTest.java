@@ -151,22 +151,6 @@ class AgentTest {
     }
 
     @Test
-    void reportsThatItStandsByOnlyToAClusterThatAcceptsIt() throws IOException {
-        backup.start(DEFAULTS);
-        backup.run(20);
-        backup.start(DEFAULTS);
-        backup.run(40);
-        assertThat(cluster.standbyReports).isEmpty();
-
-        cluster.countsStandbys = true;
-        backup.run(55);
-        assertThat(cluster.standbyReports)
-                .extracting(report -> report.get("standbyFor"))
-                .hasSize(2)
-                .containsOnly(cluster.lastReport().get("agent"));
-    }
-
-    @Test
     void idlesWhileBackupsAreStopped() throws IOException {
         ModelAgent agent = backup.start(DEFAULTS);
         backup.run(20);

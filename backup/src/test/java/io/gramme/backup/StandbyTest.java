@@ -64,4 +64,21 @@ class StandbyTest {
         assertThat(reports).hasSizeGreaterThan(25);
         assertThat(store.objects).hasSize(names.size() + 2);
     }
+
+    @Test
+    void reportsThatItStandsByOnlyToAClusterThatAcceptsIt() throws IOException {
+        ModelBackup older = new ModelBackup(1);
+        older.start(DEFAULTS);
+        older.run(20);
+        older.start(DEFAULTS);
+        older.run(40);
+        assertThat(older.cluster.standbyReports).isEmpty();
+
+        older.cluster.countsStandbys = true;
+        older.run(55);
+        assertThat(older.cluster.standbyReports)
+                .extracting(report -> report.get("standbyFor"))
+                .hasSize(2)
+                .containsOnly(older.cluster.lastReport().get("agent"));
+    }
 }
