@@ -178,7 +178,8 @@ public final class ClusterChecks {
     static List<Finding> checkHealth(Map<String, List<String>> nodesByProblem) {
         List<Finding> findings = new ArrayList<>();
         nodesByProblem.forEach((problem, nodes) -> {
-            String[] parts = problem.split("\n", 2);
+            // A problem's own text may have several lines.
+            String[] parts = problem.split("\n(?!.*\n)", 2);
             String reporters = " (reported by " + String.join(", ", nodes) + ")";
             findings.add(Finding.warn("health", parts[0] + reporters, parts.length > 1 ? parts[1] : ""));
         });

@@ -73,4 +73,11 @@ class DoctorFindingsTest {
         assertThat(ClusterChecks.checkCounters("n1", Metrics.parse(counters.replace('1', '0'))))
                 .isEmpty();
     }
+
+    @Test
+    void aProblemOfSeveralLinesKeepsItsRemedy() {
+        assertThat(ClusterChecks.checkHealth(Map.of("1 fault:\nline 3\ncorrect it", List.of("n1"))))
+                .extracting(Finding::advice)
+                .containsExactly("correct it");
+    }
 }

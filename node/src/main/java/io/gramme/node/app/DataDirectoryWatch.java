@@ -1,37 +1,42 @@
 package io.gramme.node.app;
 
+import io.gramme.node.store.storage.log.SegmentFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
- * Notices that a running node's data directory was deleted, replaced or unmounted. Its open files would still accept
+ * Notices that a running node's data directory or value log was deleted, replaced or unmounted. Its open files would still accept
  * writes, which the node would acknowledge as durable. Blocks on the disk.
  */
 final class DataDirectoryWatch {
-    private final Path lock;
-    private final @Nullable Object lockKey;
+    private final List<Path> files;
+    private final Map<Path, Optional<Object>> keys = new HashMap<>();
 
-    /** The node must hold its lock, so that no other file can get the same key. */
-    DataDirectoryWatch(Path directory) throws IOException {
-        this.lock = directory.resolve(NodeDisk.LOCK);
-        this.lockKey = keyOf(lock);
+    DataDirectoryWatch(Path directory) {
+        this.files = List.of(directory.resolve(NodeDisk.LOCK), directory.resolve(SegmentFile.DIRECTORY));
+        findLoss();
     }
 
-    private static @Nullable Object keyOf(Path file) throws IOException {
-        return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+    /** Returns a file that is no longer the one that was first seen. The log appears only with the first ring. */
+    Optional<Path> findLoss() {
+        return files.stream().filter(file -> !isIntact(file)).findFirst();
     }
 
-    boolean isIntact() {
+    private boolean isIntact(Path file) {
         try {
-            return Objects.equals(lockKey, keyOf(lock));
+            Optional<Object> key = Optional.ofNullable(
+                    Files.readAttributes(file, BasicFileAttributes.class).fileKey());
+            return keys.computeIfAbsent(file, first -> key).equals(key);
         } catch (IOException e) {
             // The store handles other faults of the disk.
-            return !(e instanceof NoSuchFileException);
+            return !(e instanceof NoSuchFileException && keys.containsKey(file));
         }
     }
 }

@@ -162,9 +162,9 @@ final class NodeProcess {
         Thread.currentThread()
                 .setUncaughtExceptionHandler((thread, failure) -> FatalStop.halt("the start failed", failure));
         loaded.warnings().forEach(warning -> LOG.warn(Logging.SETUP, "{}", warning));
+        DataDirectoryWatch watch =
+                new DataDirectoryWatch(Path.of(loaded.config().node().dataDir()));
         Running running = start(loaded, file, UnaryOperator.identity());
-        Path directory = Path.of(loaded.config().node().dataDir());
-        DataDirectoryWatch watch = new DataDirectoryWatch(directory);
         CountDownLatch stopped = new CountDownLatch(1);
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
@@ -180,11 +180,10 @@ final class NodeProcess {
                         "stop"));
         onStarted.accept(running);
         while (!stopped.await(1, TimeUnit.SECONDS)) {
-            if (!watch.isIntact()) {
-                FatalStop.halt(
-                        "the data directory was deleted, replaced or unmounted; put it back, or replace this node",
-                        new NoSuchFileException(directory.resolve(NodeDisk.LOCK).toString()));
-            }
+            watch.findLoss()
+                    .ifPresent(lost -> FatalStop.halt(
+                            "data files were deleted, replaced or unmounted; put them back, or replace this node",
+                            new NoSuchFileException(lost.toString())));
         }
     }
 

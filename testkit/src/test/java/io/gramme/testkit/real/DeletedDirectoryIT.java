@@ -13,11 +13,14 @@ import org.junit.jupiter.api.Test;
 @WithGramme(nodes = 1)
 class DeletedDirectoryIT {
     @Test
-    void aNodeStopsWhenItsLockIsGone(RealCluster cluster) throws IOException {
+    void aNodeStopsWhenItsValueLogIsGone(RealCluster cluster) throws IOException {
         RealNode node = cluster.node(1);
-        Files.delete(node.dataDirectory().resolve("meta/LOCK"));
+        node.stop();
+        node.start();
+        cluster.awaitReady();
+        Files.move(node.dataDirectory().resolve("log"), node.dataDirectory().resolve("elsewhere"));
 
         assertThat(node.awaitExit(Duration.ofSeconds(60))).isOne();
-        assertThat(node.log()).content().contains("the data directory was deleted, replaced or unmounted");
+        assertThat(node.log()).content().contains("data files were deleted, replaced or unmounted");
     }
 }

@@ -106,14 +106,14 @@ public final class SingleFailures {
                     Kind.QUORUM,
                     forQuorum,
                     ifOneFails(forQuorum, up.size()) + "some partitions have no quorum",
-                    RESOLVE_FIRST + "use at least three nodes, with R and W below N"));
+                    RESOLVE_FIRST + "undrain any drained node, or use at least three nodes, with R and W below N"));
         }
         if (!forVotes.isEmpty()) {
             risks.add(new Risk(
                     Kind.VOTERS,
                     forVotes,
                     ifOneFails(forVotes, up.size()) + "too few voters remain to replace it",
-                    RESOLVE_FIRST + "use at least three nodes"));
+                    RESOLVE_FIRST + "wait for any restored node to vote again, or use at least three nodes"));
         }
     }
 

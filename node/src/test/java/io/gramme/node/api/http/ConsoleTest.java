@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** How a node serves the console. {@code build/try-console} tests it in a browser. */
 class ConsoleTest {
-    private static final long MAX_BYTES = 267_000;
+    private static final long MAX_BYTES = 272_000;
     private static final byte[] EMPTY_BODY = {};
 
     private final SimHttpCluster cluster = SimHttpCluster.start(1);

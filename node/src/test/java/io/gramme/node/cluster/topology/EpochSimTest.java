@@ -9,7 +9,6 @@ import io.gramme.node.app.SlowDisk;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.DiskLatency.Access;
 import io.gramme.node.base.runtime.sim.SimFiles;
-import io.gramme.node.cluster.membership.WriteBlock;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Ring;
@@ -114,15 +113,12 @@ class EpochSimTest {
         cluster.run(Duration.ofSeconds(4));
         restarted.kill();
         victim.spec.files = oldDisk;
+        // Otherwise the other two would at once decide the epoch that returns its vote.
+        cluster.partition(List.of(nodes.get(1).spec.address), List.of(nodes.get(0).spec.address, victim.spec.address));
         Process restored = cluster.start(victim.spec);
-        cluster.runUntil(
-                "restored",
-                () -> restored.node.identity().current().generation() == 1
-                        && !restored.node.publisher().writeBlocks().contains(WriteBlock.RESTORED));
+        cluster.runUntil("restored", () -> restored.node.identity().current().generation() == 1);
         cluster.run(Duration.ofSeconds(3));
 
-        cluster.partition(
-                List.of(nodes.get(1).spec.address), List.of(nodes.get(0).spec.address, restored.spec.address));
         List<ProposalResult> withoutMajority = propose(nodes.get(0), readdressedRing(nodes.get(0), 1, 9999));
         cluster.runUntil("the proposal completes", () -> !withoutMajority.isEmpty());
         assertThat(withoutMajority.get(0)).isInstanceOf(ProposalResult.Unknown.class);

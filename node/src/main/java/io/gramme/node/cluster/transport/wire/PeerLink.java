@@ -309,7 +309,8 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
                 .warn(
                         Problem.HELLO_REFUSED,
                         closed.remote(),
-                        "closed the connection during the TLS handshake; " + shard.upgradeAdvice());
+                        "closed the connection during the TLS handshake; check that it has a cluster.secret; otherwise "
+                                + shard.upgradeAdvice());
         return false;
     }
 
