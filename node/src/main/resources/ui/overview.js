@@ -64,7 +64,8 @@ function movesSection() {
 function redundancySection({singleFailure, replacement}) {
   return section(
     "Redundancy",
-    singleFailure?.survivesNodeLoss && h("p", null, h("b", null, "Single failure: "), "survives the loss of any node, with the default quorums."),
+    singleFailure?.survivesNodeLoss &&
+      h("p", null, h("b", null, "Single failure: "), "survives the loss of any node, with the default quorums."),
     singleFailure?.risks.map(({risk, text, next}) =>
       h(
         "div",
