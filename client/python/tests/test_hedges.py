@@ -52,7 +52,7 @@ class Pending:
 
 
 def warm_core(clock, endpoints="a:1,b:1,c:1", method="GET"):
-    core = Core(Settings(endpoints, {"timeout": 45}), SimpleNamespace(spawn=lambda probe: None))
+    core = Core(Settings(endpoints, {"timeout": 45}), SimpleNamespace(detach=lambda _: None, spawn=lambda probe: None))
     for _ in range(18):
         Pending(core, clock, method).succeed()
     return core
