@@ -186,7 +186,7 @@ class IndexDefinitionsTest {
         client(0).expect(201, define("i", "/a"));
         awaitBuilt();
         assertThat(cluster.admin(1).get("/v1/admin/backup/source").json().path("indexes"))
-                .hasToString("[{\"bucket\":\"b\",\"name\":\"i\",\"fields\":[\"/a\"]}]");
+                .hasToString("[{\"bucket\":\"b\",\"name\":\"i\",\"fields\":[\"/a\"],\"entersArrays\":true}]");
         var disks = List.of(
                 cluster.nodes().backUp(0),
                 cluster.nodes().backUp(1),

@@ -225,7 +225,8 @@ class ReplicationFactorSimTest {
         assertThat(status.path("healthy").asBoolean()).isFalse();
         assertThat(status.at("/partitions/degraded").asLong()).isEqualTo(undersizedCount);
         assertThat(status.findValuesAsText("reason")).containsExactly("under-replicated");
-        assertThat(status.findValuesAsText("next")).containsExactly("gramme plan region set default --n 3 --commit");
+        assertThat(status.path("troubles").findValuesAsText("next"))
+                .containsExactly("gramme plan region set default --n 3 --commit");
 
         operator.commit("region/set", "{'region':'default','n':3}");
         assertThat(operator.clusterStatus().findValuesAsText("reason")).containsExactly("region-growing");
