@@ -127,9 +127,11 @@ class SnapshotTest {
                 .as("the corrected command needs an empty directory")
                 .isEmpty();
         fixture.files.flipBit("snapshots/s/log/0000000001.seg", 700, 2);
-        assertThatThrownBy(() -> Restore.copy(fixture.files, "snapshots/s", SimFiles.empty()))
+        assertThatThrownBy(() -> Restore.copy(fixture.files, "snapshots/s", target))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("checksum");
+        assertThatThrownBy(() -> Restore.copy(fixture.files, "snapshots/s", target))
+                .hasMessageContaining("an earlier restore did not finish");
     }
 
     @Test
