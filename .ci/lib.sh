@@ -19,11 +19,17 @@ stop_descendants() { # PID
   done
 }
 
+# A node that outlives its parent is no descendant any more, so it is recognised by an inherited variable.
+# The name does not begin with GRAMME_, because tests remove those.
+export CI_RUN_OF_GRAMME="$$.$RANDOM"
+
 check_no_node_is_left() {
-  local left
-  left=$(pgrep -f 'io\.gramme\.(node\.app\.Main|testkit\.WatchedNode)' || true)
-  if [ -n "$left" ]; then
-    echo "node processes were left running: $left" >&2
+  local node left=()
+  for node in $(pgrep -f 'io\.gramme\.(node\.app\.Main|testkit\.WatchedNode)' || true); do
+    if [[ "$(ps eww -o command= -p "$node") " == *" CI_RUN_OF_GRAMME=$CI_RUN_OF_GRAMME "* ]]; then left+=("$node"); fi
+  done
+  if [ ${#left[@]} -gt 0 ]; then
+    echo "node processes were left running: ${left[*]}" >&2
     return 1
   fi
 }

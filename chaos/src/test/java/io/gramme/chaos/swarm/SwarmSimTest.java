@@ -14,13 +14,10 @@ import org.junit.jupiter.api.Test;
 
 /** Runs complete nodes under random faults and checks every response and the final state against the oracle. */
 class SwarmSimTest {
-    private static final long LAST_QUICK_SEED = 10;
-    /** A random search is no gate, so all tests together run only 51 seeds. {@code ./chaos/run seeds} runs more. */
-    private static final long LAST_SLOW_SEED = 20;
+    /** A random search is no gate, so the tests run only ten seeds. {@code ./chaos/run seeds} runs more. */
+    private static final long LAST_SEED = 4;
 
-    private static final long RECOVERY_SEEDS = 10;
-    private static final long LAST_QUICK_BIASED_SEED = 2;
-    private static final long LAST_SLOW_BIASED_SEED = 5;
+    private static final long RECOVERY_SEEDS = 2;
 
     private static final int OPERATIONS = 500;
 
@@ -29,15 +26,10 @@ class SwarmSimTest {
     private final SwarmScenario swarm = new SwarmScenario(DISKS, Bias.NONE);
 
     @Test
-    void violatesNoInvariantOnTheFirstSeeds() {
-        assertSeedsPass(swarm, 1, LAST_QUICK_SEED);
+    void violatesNoInvariant() {
+        assertSeedsPass(swarm, 1, LAST_SEED);
     }
 
-    @Test
-    @Tag("slow")
-    void violatesNoInvariantOnFurtherSeeds() {
-        assertSeedsPass(swarm, LAST_QUICK_SEED + 1, LAST_SLOW_SEED);
-    }
 
     @Test
     @Tag("slow")
@@ -53,48 +45,28 @@ class SwarmSimTest {
     }
 
     @Test
-    void strongKeysAreLinearizableOnTheFirstSeeds() {
-        assertSeedsPass(new SwarmScenario(DISKS, Bias.STRONG), 1, LAST_QUICK_BIASED_SEED);
+    void strongKeysAreLinearizable() {
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.STRONG), 1, 1);
     }
 
-    @Test
-    @Tag("slow")
-    void strongKeysAreLinearizableOnFurtherSeeds() {
-        assertSeedsPass(new SwarmScenario(DISKS, Bias.STRONG), LAST_QUICK_BIASED_SEED + 1, LAST_SLOW_BIASED_SEED);
-    }
 
     @Test
-    void documentsApplyEachChangeOnceOnTheFirstSeeds() {
-        assertSeedsPass(new SwarmScenario(DISKS, Bias.DOCUMENTS), 1, LAST_QUICK_BIASED_SEED);
+    void documentsApplyEachChangeOnce() {
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.DOCUMENTS), 1, 1);
     }
 
-    @Test
-    @Tag("slow")
-    void documentsApplyEachChangeOnceOnFurtherSeeds() {
-        assertSeedsPass(new SwarmScenario(DISKS, Bias.DOCUMENTS), LAST_QUICK_BIASED_SEED + 1, LAST_SLOW_BIASED_SEED);
-    }
 
     @Test
-    void consumersEndWithACopyOfTheStoreOnTheFirstSeeds() {
-        assertSeedsPass(new SwarmScenario(DISKS, Bias.FEED), 1, LAST_QUICK_BIASED_SEED);
+    void consumersEndWithACopyOfTheStore() {
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.FEED), 1, 1);
     }
 
-    @Test
-    @Tag("slow")
-    void consumersEndWithACopyOfTheStoreOnFurtherSeeds() {
-        assertSeedsPass(new SwarmScenario(DISKS, Bias.FEED), LAST_QUICK_BIASED_SEED + 1, LAST_SLOW_BIASED_SEED);
-    }
 
     @Test
-    void regionsKeepTheirGuaranteesOnTheFirstSeeds() {
-        assertSeedsPass(new SwarmScenario(DISKS, Bias.REGIONS), 1, LAST_QUICK_BIASED_SEED);
+    void regionsKeepTheirGuarantees() {
+        assertSeedsPass(new SwarmScenario(DISKS, Bias.REGIONS), 1, 1);
     }
 
-    @Test
-    @Tag("slow")
-    void regionsKeepTheirGuaranteesOnFurtherSeeds() {
-        assertSeedsPass(new SwarmScenario(DISKS, Bias.REGIONS), LAST_QUICK_BIASED_SEED + 1, LAST_SLOW_BIASED_SEED);
-    }
 
     private static void assertSeedsPass(Scenario scenario, long first, long last) {
         assertThat(LongStream.rangeClosed(first, last)

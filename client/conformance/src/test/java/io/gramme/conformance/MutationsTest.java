@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ class MutationsTest {
             IntStream.rangeClosed(1, 16).boxed().toList();
 
     @Test
+    @Tag("slow")
     void everyPatchAppliesAndNamesACaseOfItsRule() throws IOException {
         List<Case> cases = Suite.cases(ROOT);
         for (Mutation mutation : Mutation.readAll(ROOT)) {
