@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * the scenario, the number of operations and the code.
  */
 final class ResultFile implements AutoCloseable {
+    private static final String PROBLEM_SEPARATOR = " | ";
+    private static final int FIELD_COUNT = 6;
+
     private final PrintWriter writer;
 
     private ResultFile(PrintWriter writer) {
@@ -36,33 +39,32 @@ final class ResultFile implements AutoCloseable {
             Files.createDirectories(directory);
         }
         PrintWriter writer = new PrintWriter(Files.newBufferedWriter(file));
-        writer.println(header(options));
+        writer.println(options.description());
         writer.println("seed verdict trace events virtual-ms problems");
         return new ResultFile(writer);
     }
 
-    private static String header(SimOptions options) {
-        return "scenario " + options.scenario() + ", " + options.operations() + " operations a seed";
-    }
-
     /**
-     * Returns the first seed that is not in the file.
+     * Adds the verdicts in the file to the report, and returns the first seed that is not in it.
      *
      * @throws SimOptions.UsageException if the file belongs to a different run
      */
-    static long firstMissingSeed(@Nullable Path file, SimOptions options)
+    static long resume(@Nullable Path file, SimOptions options, BatchReport report)
             throws IOException, SimOptions.UsageException {
         if (file == null || !options.output().resume() || !Files.exists(file)) {
             return options.firstSeed();
         }
         List<String> lines = Files.readAllLines(file);
-        if (lines.isEmpty() || !lines.get(0).equals(header(options))) {
-            throw new SimOptions.UsageException(file + " does not begin with '" + header(options) + "'");
+        if (lines.isEmpty() || !lines.get(0).equals(options.description())) {
+            throw new SimOptions.UsageException(file + " does not begin with '" + options.description() + "'");
         }
         long next = options.firstSeed();
         for (String line : lines) {
-            if (line.startsWith(next + " ")) {
-                next++;
+            String[] fields = line.split(" ", FIELD_COUNT);
+            if (next <= options.lastSeed() && line.startsWith(next + " ") && fields.length == FIELD_COUNT) {
+                String problems = fields[FIELD_COUNT - 1] + PROBLEM_SEPARATOR;
+                boolean passed = fields[1].equals("green");
+                report.add(next++, passed ? null : problems.substring(0, problems.indexOf(PROBLEM_SEPARATOR)));
             }
         }
         return next;
@@ -76,7 +78,7 @@ final class ResultFile implements AutoCloseable {
                 verdict.traceHash(),
                 verdict.events(),
                 verdict.virtualMillis(),
-                String.join("; ", verdict.problems()));
+                String.join(PROBLEM_SEPARATOR, verdict.problems()).replace('\n', ' '));
         writer.flush();
     }
 

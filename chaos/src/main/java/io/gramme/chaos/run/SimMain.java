@@ -1,9 +1,12 @@
 package io.gramme.chaos.run;
 
 import io.gramme.chaos.sim.Scenario;
+import io.gramme.chaos.swarm.PlanFile;
+import io.gramme.chaos.swarm.SavedPlanScenario;
 import io.gramme.chaos.swarm.SwarmScenario;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -19,19 +22,34 @@ public final class SimMain {
         if (!arguments.isEmpty() && arguments.get(0).equals("long")) {
             return LongRun.run(arguments.subList(1, arguments.size()), out);
         }
-        SortedMap<String, Scenario> scenarios = Scenarios.all();
+
         try {
             SimOptions options = SimOptions.parse(arguments, SwarmScenario.NAME);
-            Scenario scenario = scenarios.get(options.scenario());
-            if (scenario == null) {
-                throw new SimOptions.UsageException(
-                        "unknown scenario " + options.scenario() + "; valid names are " + scenarios.keySet());
-            }
-            return new SimRunner(scenario, options, out).run() == 0 ? 0 : 1;
+            return new SimRunner(scenarioOf(options), options, out).run() == 0 ? 0 : 1;
         } catch (SimOptions.UsageException e) {
             out.println(e.getMessage());
             out.println(SimOptions.USAGE);
             return 2;
         }
+    }
+
+    private static Scenario scenarioOf(SimOptions options) throws SimOptions.UsageException {
+        String planFile = options.planFile();
+        if (planFile != null) {
+            Path file = Path.of(planFile);
+            try {
+                String name = String.valueOf(file.getFileName()).replace(PlanFile.EXTENSION, "");
+                return new SavedPlanScenario(name, PlanFile.read(file));
+            } catch (IOException e) {
+                throw new SimOptions.UsageException("cannot load the plan: " + e);
+            }
+        }
+        SortedMap<String, Scenario> scenarios = Scenarios.all();
+        Scenario scenario = scenarios.get(options.scenario());
+        if (scenario == null) {
+            throw new SimOptions.UsageException(
+                    "unknown scenario " + options.scenario() + "; valid names are " + scenarios.keySet());
+        }
+        return scenario;
     }
 }

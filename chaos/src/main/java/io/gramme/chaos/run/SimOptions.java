@@ -1,40 +1,64 @@
 package io.gramme.chaos.run;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The command-line options of a run.
  *
+ * @param planFile the saved plan to run instead of the scenario, or {@code null}; its seeds are schedules
  * @param firstSeed the first seed
  * @param lastSeed the last seed, inclusive
  * @param operations the number of operations per seed
  * @param jobs the number of seeds to run concurrently, each on its own thread
  * @param output the output options
  */
-record SimOptions(String scenario, long firstSeed, long lastSeed, int operations, int jobs, Output output) {
+record SimOptions(
+        String scenario,
+        @Nullable String planFile,
+        long firstSeed,
+        long lastSeed,
+        int operations,
+        int jobs,
+        Output output) {
     private static final int MAX_JOBS = 64;
+    private static final Set<String> SWITCHES = Set.of("--trace", "--shrink", "--resume");
+    private static final List<String> OF_SEEDS = List.of("--seed", "--seeds", "--scenario", "--operations");
+    private static final List<String> OF_PLANS = List.of("--plan", "--schedule", "--schedules");
+    private static final Set<String> COMMON = Set.of("--jobs", "--results", "--history", "--save");
 
     static final String USAGE = """
-            usage: ./chaos/run sim --seeds A..B | --seed N [--trace] [--history FILE] [--shrink]
-                       [--scenario NAME] [--operations COUNT] [--jobs COUNT] [--results FILE [--resume]]
-            exit codes: 0 all seeds passed, 1 a seed failed, 2 wrong usage""";
+            usage: ./chaos/run sim (--seeds A..B | --seed N) [--scenario NAME] [--operations COUNT] [OPTION...]
+                   ./chaos/run sim --plan FILE [--schedules COUNT | --schedule N] [OPTION...]
+              --plan FILE      runs a saved plan under 100 schedules, from 0; its file names the one that failed
+              --jobs COUNT     runs several seeds or schedules at once
+              --save DIR       where the plans of failed runs go; target/failed-plans by default
+              --shrink         also saves the smallest plan that it finds for each cause, within 400 runs
+              --results FILE   records each verdict; with --resume, continues an interrupted batch
+              --trace          prints every event
+              --history FILE   writes the operations on strong keys of one run
+            exit codes: 0 all runs passed, 1 a run failed, 2 wrong usage""";
 
     /**
      * The output options.
      *
      * @param trace whether to print the trace to standard output
-     * @param shrink whether to shrink failing seeds
+     * @param shrink whether to shrink the first failing plan of each cause
      * @param resultsFile the file that records the verdicts, or {@code null}
      * @param resume whether to skip seeds that are already in that file
      * @param historyFile the file that receives the seed's operations on strong keys, or {@code null}
+     * @param plansDirectory the directory that receives the failing plans
      */
     record Output(
             boolean trace,
             boolean shrink,
             @Nullable String resultsFile,
             boolean resume,
-            @Nullable String historyFile) {}
+            @Nullable String historyFile,
+            String plansDirectory) {}
 
     /** An invalid command line. */
     static final class UsageException extends Exception {
@@ -46,58 +70,69 @@ record SimOptions(String scenario, long firstSeed, long lastSeed, int operations
     }
 
     static SimOptions parse(List<String> arguments, String defaultScenario) throws UsageException {
-        String scenario = defaultScenario;
-        String seeds = null;
-        String resultsFile = null;
-        String historyFile = null;
-        int operations = 500;
-        int jobs = 1;
-        boolean trace = false;
-        boolean shrink = false;
-        boolean resume = false;
-        for (int i = 0; i < arguments.size(); i++) {
-            switch (arguments.get(i)) {
-                case "--trace" -> trace = true;
-                case "--shrink" -> shrink = true;
-                case "--resume" -> resume = true;
-                case "--seed", "--seeds" -> seeds = value(arguments, i++);
-                case "--scenario" -> scenario = value(arguments, i++);
-                case "--operations" -> operations = (int) parseNumber(value(arguments, i++));
-                case "--jobs" -> jobs = (int) parseNumber(value(arguments, i++));
-                case "--results" -> resultsFile = value(arguments, i++);
-                case "--history" -> historyFile = value(arguments, i++);
-                default -> throw new UsageException("unknown argument " + arguments.get(i));
+        Map<String, String> given = byName(arguments);
+        String planFile = given.get("--plan");
+        for (String option : planFile == null ? OF_PLANS : OF_SEEDS) {
+            if (given.containsKey(option)) {
+                throw new UsageException(option + (planFile == null ? " needs --plan" : " does not apply to --plan"));
             }
         }
-        if (seeds == null) {
-            throw new UsageException("--seed or --seeds is required");
-        }
-        if (jobs < 1 || jobs > MAX_JOBS || (trace && jobs > 1) || (resume && resultsFile == null)) {
+        Output output = new Output(
+                given.containsKey("--trace"),
+                given.containsKey("--shrink"),
+                given.get("--results"),
+                given.containsKey("--resume"),
+                given.get("--history"),
+                given.getOrDefault("--save", "target/failed-plans"));
+        long jobs = parseNumber(given.getOrDefault("--jobs", "1"));
+        if (jobs < 1
+                || jobs > MAX_JOBS
+                || (output.trace && jobs > 1)
+                || (output.resume && output.resultsFile == null)) {
             throw new UsageException("--jobs must be 1 to 64, and 1 with --trace; --resume needs --results");
         }
-        int separatorIndex = seeds.indexOf("..");
-        long firstSeed = parseNumber(separatorIndex < 0 ? seeds : seeds.substring(0, separatorIndex));
-        long lastSeed = separatorIndex < 0 ? firstSeed : parseNumber(seeds.substring(separatorIndex + 2));
-        if (firstSeed > lastSeed || operations < 1) {
-            throw new UsageException("the seed range " + seeds + " is empty, or --operations is less than 1");
+        String range = planFile == null ? seeds(given) : schedules(given);
+        int separatorIndex = range.indexOf("..");
+        long first = parseNumber(separatorIndex < 0 ? range : range.substring(0, separatorIndex));
+        long last = separatorIndex < 0 ? first : parseNumber(range.substring(separatorIndex + 2));
+        int operations = (int) parseNumber(given.getOrDefault("--operations", "500"));
+        if (first > last || operations < 1) {
+            throw new UsageException("the range " + range + " is empty, or --operations is less than 1");
         }
-        if (historyFile != null && firstSeed != lastSeed) {
-            throw new UsageException("--history needs a single seed, not " + seeds);
+        if (output.historyFile != null && first != last) {
+            throw new UsageException("--history needs a single seed or schedule, not " + range);
         }
-        return new SimOptions(
-                scenario,
-                firstSeed,
-                lastSeed,
-                operations,
-                jobs,
-                new Output(trace, shrink, resultsFile, resume, historyFile));
+        String scenario = given.getOrDefault("--scenario", defaultScenario);
+        return new SimOptions(scenario, planFile, first, last, operations, (int) jobs, output);
     }
 
-    private static String value(List<String> arguments, int index) throws UsageException {
-        if (index + 1 >= arguments.size()) {
-            throw new UsageException(arguments.get(index) + " needs a value");
+    private static Map<String, String> byName(List<String> arguments) throws UsageException {
+        Map<String, String> given = new HashMap<>();
+        for (int i = 0; i < arguments.size(); i++) {
+            String option = arguments.get(i);
+            if (SWITCHES.contains(option)) {
+                given.put(option, "");
+            } else if (!COMMON.contains(option) && !OF_SEEDS.contains(option) && !OF_PLANS.contains(option)) {
+                throw new UsageException("unknown argument " + option);
+            } else if (i + 1 == arguments.size()) {
+                throw new UsageException(option + " needs a value");
+            } else {
+                given.put(option, arguments.get(++i));
+            }
         }
-        return arguments.get(index + 1);
+        return given;
+    }
+
+    private static String seeds(Map<String, String> given) throws UsageException {
+        String seeds = given.getOrDefault("--seeds", given.get("--seed"));
+        if (seeds == null) {
+            throw new UsageException("--seed, --seeds or --plan is required");
+        }
+        return seeds;
+    }
+
+    private static String schedules(Map<String, String> given) throws UsageException {
+        return given.getOrDefault("--schedule", "0.." + (parseNumber(given.getOrDefault("--schedules", "100")) - 1));
     }
 
     private static long parseNumber(String text) throws UsageException {
@@ -108,9 +143,22 @@ record SimOptions(String scenario, long firstSeed, long lastSeed, int operations
         }
     }
 
+    /** What varies between the runs. */
+    String unit() {
+        return planFile == null ? "seed" : "schedule";
+    }
+
+    /** What all runs have in common. */
+    String description() {
+        return planFile == null
+                ? "scenario " + scenario + ", " + operations + " operations a seed"
+                : "plan " + planFile;
+    }
+
     /** The command that repeats one seed of this run with its trace. */
     String repeatCommand(long seed) {
-        return "./chaos/run sim --scenario " + scenario + " --operations " + operations + " --seed " + seed
-                + " --trace";
+        String source =
+                planFile == null ? "--scenario " + scenario + " --operations " + operations : "--plan " + planFile;
+        return "./chaos/run sim " + source + " --" + unit() + " " + seed + " --trace";
     }
 }

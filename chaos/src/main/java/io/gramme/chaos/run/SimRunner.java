@@ -5,10 +5,13 @@ import io.gramme.chaos.sim.HistoryScenario;
 import io.gramme.chaos.sim.Scenario;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.chaos.sim.Verdict;
+import io.gramme.chaos.swarm.PlannedScenario;
+import io.gramme.chaos.swarm.SwarmPlan;
 import io.gramme.history.HistoryWriter;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -17,7 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Runs a scenario for each seed, prints failures with a command to reproduce them, and writes the result file. */
+/** Runs a scenario for each seed, prints failures with a command to reproduce them, saves their plans, and reports them by cause. */
 final class SimRunner {
     private static final int SEEDS_PER_PROGRESS_LINE = 1000;
     /** The number of verdicts per job that may be pending behind an earlier seed. */
@@ -26,10 +29,12 @@ final class SimRunner {
     private final Scenario scenario;
     private final SimOptions options;
     private final PrintStream out;
+    private final BatchReport report = new BatchReport();
     private long seedCount;
     private long failures;
     private long events;
     private long virtualMillis;
+    private Duration shrinkingCpu = Duration.ZERO;
 
     SimRunner(Scenario scenario, SimOptions options, PrintStream out) {
         this.scenario = scenario;
@@ -45,7 +50,9 @@ final class SimRunner {
         }
         String name = options.output().resultsFile();
         Path file = name == null ? null : Path.of(name);
-        long firstSeed = ResultFile.firstMissingSeed(file, options);
+        long firstSeed = ResultFile.resume(file, options, report);
+        long earlierFailures = report.failures();
+        Duration cpuAtStart = processCpu();
         if (firstSeed > options.firstSeed()) {
             out.printf("seeds %d..%d are already in %s%n", options.firstSeed(), firstSeed - 1, file);
         }
@@ -62,7 +69,16 @@ final class SimRunner {
             out.println(summary);
             checkCoverage();
         }
-        return failures;
+        Duration cpuPerSeed = seedCount == 0
+                ? Duration.ZERO
+                : processCpu().minus(cpuAtStart).minus(shrinkingCpu).dividedBy(seedCount);
+        report.lines(options.unit(), cpuPerSeed).forEach(out::println);
+        return failures + earlierFailures;
+    }
+
+    /** Includes the garbage collector and the compiler, which a batch has to pay for too. */
+    private static Duration processCpu() {
+        return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
     /** Counts insufficient coverage as a failure. */
@@ -84,7 +100,7 @@ final class SimRunner {
 
     private record PendingRun(long seed, Future<Verdict> verdict) {}
 
-    private void runInParallel(long firstSeed, ResultFile results) {
+    private void runInParallel(long firstSeed, ResultFile results) throws IOException {
         ExecutorService executor = Executors.newFixedThreadPool(options.jobs());
         Deque<PendingRun> running = new ArrayDeque<>();
         try {
@@ -103,7 +119,7 @@ final class SimRunner {
         }
     }
 
-    private void await(PendingRun oldest, ResultFile results) {
+    private void await(PendingRun oldest, ResultFile results) throws IOException {
         try {
             recordVerdict(oldest.seed, oldest.verdict.get(), results);
         } catch (InterruptedException | ExecutionException e) {
@@ -111,17 +127,19 @@ final class SimRunner {
         }
     }
 
-    private void recordVerdict(long seed, Verdict verdict, ResultFile results) {
+    private void recordVerdict(long seed, Verdict verdict, ResultFile results) throws IOException {
         seedCount++;
         events += verdict.events();
         virtualMillis += verdict.virtualMillis();
         results.add(seed, verdict);
+        boolean isNewCause =
+                report.add(seed, verdict.passed() ? null : verdict.problems().get(0));
         if (!verdict.passed()) {
             failures++;
             verdict.problems().forEach(out::println);
-            out.printf("seed %d failed; repeat: %s%n", seed, options.repeatCommand(seed));
-            if (options.output().shrink()) {
-                scenario.shrink(seed, options.operations()).forEach(out::println);
+            out.printf("%s %d failed; repeat: %s%n", options.unit(), seed, options.repeatCommand(seed));
+            if (scenario instanceof PlannedScenario planned) {
+                savePlan(scenario.name() + "-" + seed, planned.plan(seed, options.operations()), verdict, isNewCause);
             }
         }
         if (seedCount % SEEDS_PER_PROGRESS_LINE == 0) {
@@ -129,13 +147,23 @@ final class SimRunner {
         }
     }
 
+    private void savePlan(String name, SwarmPlan plan, Verdict verdict, boolean isNewCause) throws IOException {
+        FailedPlans plans = new FailedPlans(Path.of(options.output().plansDirectory()), out);
+        plans.save(name, plan, verdict);
+        if (isNewCause && options.output().shrink()) {
+            Duration before = processCpu();
+            plans.shrinkAndSave(name, plan, verdict);
+            shrinkingCpu = shrinkingCpu.plus(processCpu().minus(before));
+        }
+    }
+
     private String summary(long firstSeed) {
         return String.format(
-                "%s: seeds %d..%d, %d operations each: %d failed; %d events, %d virtual seconds",
-                scenario.name(),
+                "%s: %ss %d..%d: %d failed; %d events, %d virtual seconds",
+                options.description(),
+                options.unit(),
                 firstSeed,
                 options.lastSeed(),
-                options.operations(),
                 failures,
                 events,
                 virtualMillis / 1000);

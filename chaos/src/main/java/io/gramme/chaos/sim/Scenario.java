@@ -1,7 +1,6 @@
 package io.gramme.chaos.sim;
 
 import io.gramme.chaos.reach.CoverageCounts;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A test that passes or fails, and whose execution is fully determined by a seed. */
@@ -19,14 +18,5 @@ public interface Scenario {
     /** The coverage of this instance's runs so far, or {@code null} if it has no coverage requirements. */
     default @Nullable CoverageCounts coverage() {
         return null;
-    }
-
-    /**
-     * Searches for a smaller run that also fails.
-     *
-     * @return the remaining steps and their problems, one line each; empty if this scenario cannot shrink
-     */
-    default List<String> shrink(long seed, int operations) {
-        return List.of();
     }
 }

@@ -146,7 +146,7 @@ public final class SimNode<P> {
         if (simulation.loop().eventName().startsWith(name + "/loop") && !isInspecting()) {
             String callers = StackWalker.getInstance()
                     .walk(frames -> frames.filter(frame -> frame.getClassName().startsWith("io.gramme.")
-                                    && !frame.getClassName().matches(".*\\.(sim|reach|mapdb)\\..*"))
+                                    && !frame.getClassName().matches(".*\\.(sim|reach|mapdb|log)\\..*|.*\\.ShardStorage"))
                             .limit(MAX_REPORTED_FRAMES)
                             .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
                             .collect(Collectors.joining(" < ")));
@@ -186,7 +186,7 @@ public final class SimNode<P> {
                 simulation.loop(),
                 simulation.network(),
                 new SimProcess.Machine(name, clock, disk),
-                simulation.fork("process " + name + " " + startCount),
+                simulation.forkProcess(name, startCount),
                 this::onFatal);
         process = started;
         try {

@@ -14,4 +14,9 @@ public record Verdict(List<String> problems, String traceHash, long events, long
     public boolean passed() {
         return problems.isEmpty();
     }
+
+    /** A text that is equal for runs that failed in the same way; empty if this run passed. */
+    public String cause() {
+        return passed() ? "" : FailureCause.of(problems.get(0));
+    }
 }

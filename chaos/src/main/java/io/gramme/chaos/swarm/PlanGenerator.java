@@ -122,7 +122,7 @@ final class PlanGenerator {
             shape = shape.with(layout.topology(spares, victim, random.fork("geography")))
                     .with("replication.partitions", "8");
         }
-        return new SwarmPlan(seed, shape, victim, deadMachine, spares, keys, valueBytes, keyMix, steps, losesNodes);
+        return new SwarmPlan(seed, 0, shape, victim, deadMachine, spares, keys, valueBytes, keyMix, steps, losesNodes);
     }
 
     /**

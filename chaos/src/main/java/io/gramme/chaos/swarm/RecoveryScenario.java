@@ -1,7 +1,6 @@
 package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.BootstrappedDisks;
-import io.gramme.chaos.sim.HistoryScenario;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.chaos.sim.Verdict;
 import io.gramme.history.HistoryWriter;
@@ -10,7 +9,7 @@ import io.gramme.history.HistoryWriter;
  * A short swarm run that always ends with the permanent loss of nodes and a recovery. Every even seed has strong keys.
  * Thread-safe.
  */
-public final class RecoveryScenario implements HistoryScenario {
+public final class RecoveryScenario implements PlannedScenario {
     /** The scenario's name on the command line. */
     public static final String NAME = "recovery";
 
@@ -29,9 +28,14 @@ public final class RecoveryScenario implements HistoryScenario {
     }
 
     @Override
-    public Verdict run(long seed, int operations, Trace trace, HistoryWriter history) {
+    public SwarmPlan plan(long seed, int operations) {
         int cappedOperations = Math.min(operations, MAX_OPERATIONS);
-        SwarmPlan plan = SwarmPlan.generate(seed, cappedOperations, seed % 2 == 0 ? Bias.STRONG : Bias.NONE);
-        return swarm.run(plan.withNodeLoss(), trace, history, null);
+        return SwarmPlan.generate(seed, cappedOperations, seed % 2 == 0 ? Bias.STRONG : Bias.NONE)
+                .withNodeLoss();
+    }
+
+    @Override
+    public Verdict run(long seed, int operations, Trace trace, HistoryWriter history) {
+        return swarm.run(plan(seed, operations), trace, history, null);
     }
 }

@@ -59,7 +59,7 @@ final class RunContext {
         this.plan = plan;
         this.coverage = outputs.coverage();
         this.deadMachine = plan.deadMachine();
-        this.simulation = new Simulation(plan.seed(), outputs.trace());
+        this.simulation = new Simulation(plan.seed(), plan.schedule(), outputs.trace());
         this.loop = simulation.loop();
         tightenLimitsIfPlanned();
         this.oracle = new Oracle(

@@ -1,30 +1,31 @@
 package io.gramme.chaos.swarm;
 
+import io.gramme.chaos.sim.Verdict;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /**
- * Removes steps from a failing plan as long as it still fails: large chunks first, down to single steps. This is delta
+ * Removes steps from a failing plan as long as it fails with the same cause: large chunks first, down to single steps. This is delta
  * debugging (Zeller and Hildebrandt 2002) without the complement tests, which do not pay off in a bounded number of
  * runs.
  */
 final class Shrinker {
-    private final Predicate<SwarmPlan> fails;
+    private final Function<SwarmPlan, Verdict> runner;
     private int remainingRuns;
 
     /** @param maxRuns the maximum number of plans to try */
-    Shrinker(Predicate<SwarmPlan> fails, int maxRuns) {
-        this.fails = fails;
+    Shrinker(Function<SwarmPlan, Verdict> runner, int maxRuns) {
+        this.runner = runner;
         this.remainingRuns = maxRuns;
     }
 
     /** Returns the smallest failing plan that was found. */
-    SwarmPlan shrink(SwarmPlan failing) {
+    SwarmPlan shrink(SwarmPlan failing, String cause) {
         SwarmPlan smallest = failing;
         int chunkSize = Math.max(1, failing.steps().size() / 2);
         while (remainingRuns > 0) {
-            SwarmPlan smaller = removeChunks(smallest, chunkSize);
+            SwarmPlan smaller = removeChunks(smallest, chunkSize, cause);
             boolean done =
                     chunkSize == 1 && smaller.steps().size() == smallest.steps().size();
             smallest = smaller;
@@ -37,7 +38,7 @@ final class Shrinker {
     }
 
     /** Tries removing each chunk of the given size, last first, so that steps after the failure go quickly. */
-    private SwarmPlan removeChunks(SwarmPlan plan, int chunkSize) {
+    private SwarmPlan removeChunks(SwarmPlan plan, int chunkSize, String cause) {
         SwarmPlan smallest = plan;
         int end = plan.steps().size();
         while (end > 0 && remainingRuns > 0) {
@@ -46,7 +47,8 @@ final class Shrinker {
             remaining.addAll(smallest.steps().subList(end, smallest.steps().size()));
             SwarmPlan candidate = plan.with(remaining);
             remainingRuns--;
-            if (fails.test(candidate)) {
+            Verdict verdict = runner.apply(candidate);
+            if (!verdict.passed() && verdict.cause().equals(cause)) {
                 smallest = candidate;
             }
             end = start;

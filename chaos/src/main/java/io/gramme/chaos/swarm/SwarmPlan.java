@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 /**
  * The plan generated from a seed: the cluster, the keys, and the steps in time order.
  *
+ * @param schedule selects one of the many interleavings of the same steps; 0 in a generated plan
  * @param diskFaultMachine the only machine whose disk may lose data, or -1; two could lose acknowledged writes
  * @param deadMachine a machine that stays dead when the others heal, or -1
  * @param spares the number of machines with empty disks in addition to the initial members
@@ -22,6 +23,7 @@ import java.util.stream.IntStream;
  */
 public record SwarmPlan(
         long seed,
+        long schedule,
         ClusterShape shape,
         int diskFaultMachine,
         int deadMachine,
@@ -97,13 +99,39 @@ public record SwarmPlan(
     /** Returns a copy with other steps. */
     public SwarmPlan with(List<Step> newSteps) {
         return new SwarmPlan(
-                seed, shape, diskFaultMachine, deadMachine, spares, keys, valueBytes, keyMix, newSteps, losesNodes);
+                seed,
+                schedule,
+                shape,
+                diskFaultMachine,
+                deadMachine,
+                spares,
+                keys,
+                valueBytes,
+                keyMix,
+                newSteps,
+                losesNodes);
+    }
+
+    /** Returns a copy that runs the same steps under another schedule. */
+    public SwarmPlan withSchedule(long other) {
+        return new SwarmPlan(
+                seed, other, shape, diskFaultMachine, deadMachine, spares, keys, valueBytes, keyMix, steps, losesNodes);
     }
 
     /** Returns a copy with another cluster. */
     SwarmPlan with(ClusterShape newShape) {
         return new SwarmPlan(
-                seed, newShape, diskFaultMachine, deadMachine, spares, keys, valueBytes, keyMix, steps, losesNodes);
+                seed,
+                schedule,
+                newShape,
+                diskFaultMachine,
+                deadMachine,
+                spares,
+                keys,
+                valueBytes,
+                keyMix,
+                steps,
+                losesNodes);
     }
 
     /** Returns a copy with only the clients' steps, on the newest release. */
@@ -111,7 +139,7 @@ public record SwarmPlan(
         List<Step> faultless =
                 steps.stream().filter(step -> !isDisruptive(step)).toList();
         ClusterShape upgraded = shape.withLevel(FeatureLevel.NEWEST);
-        return new SwarmPlan(seed, upgraded, -1, -1, spares, keys, valueBytes, keyMix, faultless, false);
+        return new SwarmPlan(seed, schedule, upgraded, -1, -1, spares, keys, valueBytes, keyMix, faultless, false);
     }
 
     /** Whether the run has no faults, ring changes or upgrades. */
@@ -127,7 +155,8 @@ public record SwarmPlan(
 
     /** Returns a copy that ends with the permanent loss of nodes. */
     public SwarmPlan withNodeLoss() {
-        return new SwarmPlan(seed, shape, diskFaultMachine, deadMachine, spares, keys, valueBytes, keyMix, steps, true);
+        return new SwarmPlan(
+                seed, schedule, shape, diskFaultMachine, deadMachine, spares, keys, valueBytes, keyMix, steps, true);
     }
 
     /** Describes the plan, excluding its steps. */

@@ -5,7 +5,6 @@ import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageCounts;
 import io.gramme.chaos.reach.CoverageDimension;
 import io.gramme.chaos.reach.CoverageEvent;
-import io.gramme.chaos.sim.HistoryScenario;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.chaos.sim.Verdict;
 import io.gramme.history.HistoryWriter;
@@ -15,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Runs complete nodes under a random mix of faults. Thread-safe. */
-public final class SwarmScenario implements HistoryScenario {
+public final class SwarmScenario implements PlannedScenario {
     /** The default scenario's name on the command line. */
     public static final String NAME = Bias.NONE.scenarioName();
 
@@ -57,18 +56,17 @@ public final class SwarmScenario implements HistoryScenario {
 
     @Override
     public Verdict run(long seed, int operations, Trace trace, HistoryWriter history) {
-        return run(SwarmPlan.generate(seed, operations, bias), trace, history, null);
+        return run(plan(seed, operations), trace, history, null);
     }
 
     @Override
-    public List<String> shrink(long seed, int operations) {
-        Shrinker shrinker = new Shrinker(plan -> !run(plan, Trace.hashOnly()).passed(), MAX_SHRINKING_RUNS);
-        SwarmPlan smallest = shrinker.shrink(SwarmPlan.generate(seed, operations, bias));
-        List<String> lines = new ArrayList<>();
-        lines.add(smallest.shape() + ", " + smallest.steps().size() + " steps are left:");
-        smallest.steps().forEach(step -> lines.add("  " + step));
-        run(smallest, Trace.hashOnly()).problems().forEach(problem -> lines.add("  problem: " + problem));
-        return lines;
+    public SwarmPlan plan(long seed, int operations) {
+        return SwarmPlan.generate(seed, operations, bias);
+    }
+
+    /** Searches for a plan with fewer steps that fails with the same cause. */
+    public SwarmPlan shrink(SwarmPlan failing, String cause) {
+        return new Shrinker(plan -> run(plan, Trace.hashOnly()), MAX_SHRINKING_RUNS).shrink(failing, cause);
     }
 
     /** Runs a plan. An exception from a node is reported as a problem. */

@@ -113,8 +113,8 @@ class CampaignIT {
 
     @Test
     void namesAPatchThatNoLongerApplies() throws Exception {
-        MutationResult result = campaign.test(
-                mutation("scenario owners-not-found", TALLY_SOURCE, "@@", "-        no such line;", "+        count = 0;"));
+        MutationResult result = campaign.test(mutation(
+                "scenario owners-not-found", TALLY_SOURCE, "@@", "-        no such line;", "+        count = 0;"));
 
         assertThat(result.isDetected()).isFalse();
         assertThat(result.progressLine()).startsWith("sample: BROKEN: ").contains("SlotTally.java");

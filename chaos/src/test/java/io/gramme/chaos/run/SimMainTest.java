@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.chaos.sim.Scenario;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.chaos.sim.Verdict;
+import io.gramme.chaos.swarm.Action;
+import io.gramme.chaos.swarm.PlanFile;
+import io.gramme.chaos.swarm.Step;
+import io.gramme.chaos.swarm.SwarmPlan;
+import io.gramme.chaos.swarm.SwarmScenario;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -94,6 +99,9 @@ class SimMainTest {
                 List.of("--what"),
                 List.of("--seed", "1", "--jobs", "0"),
                 List.of("--seed", "1", "--resume"),
+                List.of("--seed", "1", "--schedules", "3"),
+                List.of("--seed", "1", "--plan", "unused"),
+                List.of("--plan", "absent"),
                 List.of("--seeds", "1..2", "--history", "unused"),
                 List.of("--seed", "1", "--scenario", "plays", "--history", "unused"),
                 List.of("--seed", "1", "--scenario", "none"))) {
@@ -110,6 +118,61 @@ class SimMainTest {
                 .contains("lost a write", "repeat: ./chaos/run sim --scenario picky --operations 7 --seed 2 --trace")
                 .contains("boom", "--seed 3 --trace")
                 .doesNotContain("--seed 4");
+    }
+
+    @Test
+    void aResumedBatchReportsTheFailuresOfBothParts() throws Exception {
+        String file = directory.resolve("results.txt").toString();
+        new SimRunner(
+                        new FailingScenario(),
+                        SimOptions.parse(List.of("--seeds", "1..2", "--results", file), "picky"),
+                        out)
+                .run();
+        SimOptions resumed = SimOptions.parse(List.of("--seeds", "1..5", "--results", file, "--resume"), "picky");
+
+        assertThat(new SimRunner(new FailingScenario(), resumed, out).run()).isEqualTo(2);
+        assertThat(output()).contains("2 of 5 failed: 40.00 %", "distinct causes: 2");
+    }
+
+    @Test
+    void aSavedPlanRepeatsItsRunUnderTheFirstScheduleOnly() throws IOException {
+        Path plan = directory.resolve("a.plan");
+        Path results = directory.resolve("results.txt");
+        PlanFile.write(plan, SwarmPlan.generate(3, 20), "");
+        String original = new SwarmScenario().run(3, 20, Trace.hashOnly()).traceHash();
+
+        assertThat(SimMain.run(
+                        List.of("--plan", plan.toString(), "--schedules", "2", "--results", results.toString()), out))
+                .isZero();
+
+        List<String> lines = Files.readAllLines(results);
+        assertThat(lines.get(2)).startsWith("0 green " + original);
+        assertThat(lines.get(3)).startsWith("1 green ").doesNotContain(original);
+    }
+
+    @Test
+    void savesAndShrinksAFailingPlan() throws IOException {
+        Path plan = directory.resolve("a.plan");
+        Step onAbsentMachine = new Step(1, 1, Action.POWER_CUT, 99, 0);
+        PlanFile.write(
+                plan, SwarmPlan.generate(3, 20).with(List.of(new Step(0, 0, Action.READ, 0, 0), onAbsentMachine)), "");
+
+        assertThat(SimMain.run(
+                        List.of(
+                                "--plan",
+                                plan.toString(),
+                                "--schedule",
+                                "5",
+                                "--shrink",
+                                "--save",
+                                directory.toString()),
+                        out))
+                .isEqualTo(1);
+
+        assertThat(PlanFile.read(directory.resolve("a-5.plan")))
+                .isEqualTo(PlanFile.read(plan).withSchedule(5));
+        assertThat(PlanFile.read(directory.resolve("a-5-shrunk.plan")).steps()).containsExactly(onAbsentMachine);
+        assertThat(output()).contains("--plan " + plan + " --schedule 5 --trace");
     }
 
     /** Reports a violation for seed 2 and throws for seed 3. */

@@ -2,11 +2,18 @@ package io.gramme.chaos.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.chaos.sim.Verdict;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a failing plan is shrunk to the steps that cause the failure. */
 class ShrinkerTest {
+    private static final String CAUSE = "lost write";
+
+    private static Verdict verdict(List<String> problems) {
+        return new Verdict(problems, "", 0, 0);
+    }
+
     private static boolean hasStep(SwarmPlan plan, int number) {
         return plan.steps().stream().anyMatch(step -> step.number() == number);
     }
@@ -14,9 +21,23 @@ class ShrinkerTest {
     @Test
     void shrinksToTheTwoStepsThatFailTogether() {
         SwarmPlan plan = SwarmPlan.generateLong(1, 2);
-        Shrinker shrinker = new Shrinker(candidate -> hasStep(candidate, 17) && hasStep(candidate, 211), 400);
-        assertThat(shrinker.shrink(plan).steps().stream().map(Step::number).toList())
+        Shrinker shrinker = new Shrinker(
+                candidate -> verdict(hasStep(candidate, 17) && hasStep(candidate, 211) ? List.of(CAUSE) : List.of()),
+                400);
+        assertThat(shrinker.shrink(plan, CAUSE).steps().stream()
+                        .map(Step::number)
+                        .toList())
                 .containsExactlyInAnyOrder(17, 211);
+    }
+
+    @Test
+    void rejectsASmallerPlanThatFailsForAnotherCause() {
+        Shrinker shrinker =
+                new Shrinker(candidate -> verdict(List.of(hasStep(candidate, 17) ? CAUSE : "never converged")), 400);
+
+        assertThat(shrinker.shrink(SwarmPlan.generateLong(1, 2), CAUSE).steps())
+                .extracting(Step::number)
+                .containsExactly(17);
     }
 
     @Test
@@ -25,11 +46,11 @@ class ShrinkerTest {
         Shrinker shrinker = new Shrinker(
                 candidate -> {
                     runs[0]++;
-                    return false;
+                    return verdict(List.of());
                 },
                 30);
         SwarmPlan plan = SwarmPlan.generateLong(1, 2);
-        assertThat(shrinker.shrink(plan).steps()).isEqualTo(plan.steps());
+        assertThat(shrinker.shrink(plan, CAUSE).steps()).isEqualTo(plan.steps());
         assertThat(runs[0]).isEqualTo(30);
     }
 
