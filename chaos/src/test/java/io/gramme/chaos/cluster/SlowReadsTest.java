@@ -2,11 +2,13 @@ package io.gramme.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.sim.DiskSpeed;
 import io.gramme.chaos.sim.Simulation;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.node.app.NodeMetrics;
 import io.gramme.node.base.admission.Deadline;
+import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.base.runtime.sim.SimPageCache;
@@ -21,9 +23,13 @@ import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.StrongCommand;
+import io.gramme.node.replication.coordinator.StrongRequest;
+import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.io.IOException;
@@ -32,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that reads of records outside the page cache wait on the reader threads. */
@@ -135,6 +142,53 @@ class SlowReadsTest {
             assertThat(failure.outcome()).isEqualTo(Outcome.NONE);
         });
         assertThat(cluster.await(cluster.read(0, key))).isInstanceOf(ReadResult.Found.class);
+    }
+
+    @Test
+    @Tag("full")
+    void aStrongRequestWaitsAgainIfItsRecordWasEvictedDuringABackoff() throws IOException {
+        ClusterShape shape = ClusterShape.of(3).withStore(16 << 20, 1 << 20);
+        cluster = Cluster.bootstrapped(
+                new Simulation(8, Trace.hashOnly()), shape, new BootstrappedDisks(), NodeMetrics.NONE);
+        cluster.machine(0).useSmallCache(2);
+        cluster.startAll();
+        cluster.runUntil(Duration.ofMinutes(1), cluster::allServing);
+        RunningNode node = cluster.node(0);
+        node.loops()
+                .get(0)
+                .execute(() -> node.node().rebalancer().plans().enableStrongKeys(Deadline.NONE, result -> {}));
+        cluster.run(Duration.ofSeconds(10));
+        StrongCommand put = StrongCommand.put(Content.value(ValueBytes.of(VALUE), "text/plain", 0), 0);
+        assertThat(cluster.await(executeStrong(put))).isInstanceOf(StrongResult.Applied.class);
+        List<Key> largeKeys = IntStream.range(0, 200)
+                .mapToObj(i -> Key.of("cart", "large" + i))
+                .toList();
+        largeKeys.forEach(key -> assertThat(cluster.await(cluster.write(0, key, "v".repeat(90_000), null)))
+                .isInstanceOf(WriteResult.Written.class));
+        cluster.machine(1).endProcess();
+        cluster.machine(2).endProcess();
+        cluster.run(Duration.ofSeconds(1));
+
+        Call<StrongResult> retrying = executeStrong(put);
+        cluster.run(Duration.ofMillis(50));
+        assertThat(retrying.isDone()).isFalse();
+        largeKeys.forEach(
+                key -> assertThat(ReplicaInspector.liveRecord(node, key)).isNotNull());
+
+        assertThat(cluster.await(retrying)).isInstanceOf(RequestFailure.class);
+        assertThat(cluster.machine(0).blockedLoops()).isEmpty();
+    }
+
+    private Call<StrongResult> executeStrong(StrongCommand command) {
+        StrongRequest request = new StrongRequest(
+                Key.of("cart", "total").strong(),
+                command,
+                StrongRequest.Attempt.NO_RETRY,
+                Cluster.BUDGET_MILLIS,
+                "strong",
+                new RequestTimeline(),
+                Deadline.NONE);
+        return cluster.node(0).executeStrong(request, result -> {});
     }
 
     @Test
