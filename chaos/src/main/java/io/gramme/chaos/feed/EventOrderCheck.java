@@ -34,6 +34,19 @@ final class EventOrderCheck {
         lastSiblings = siblings;
     }
 
+    /** Whether an event that has not been added yet differs from the last only by the expiry of some of its siblings. */
+    boolean isExpiryOfSiblings(Change change) {
+        LiveView view = change.view();
+        if (view == null || DocumentClients.isDocument(change.key()) || !covered.covers(view.context())) {
+            return false;
+        }
+        List<Sibling> removed = lastSiblings.stream()
+                .filter(before -> !containsVersion(view.siblings(), before))
+                .toList();
+        return !removed.isEmpty()
+                && removed.stream().allMatch(sibling -> sibling.content().expiryMillis() != 0);
+    }
+
     /** A value that has expired on a wrong clock reappears when that clock is set back. */
     private void checkNotResurrected(Change change, Sibling sibling, Object source) {
         boolean mayReappear =

@@ -113,7 +113,7 @@ final class FeedConnection implements FeedSink {
         return completeUntilNanos;
     }
 
-    /** The number of events, other than purges. */
+    /** The number of events, other than purges and the expiry of a sibling, which change a key without a write. */
     int eventCount() {
         return eventCount;
     }
@@ -152,7 +152,9 @@ final class FeedConnection implements FeedSink {
         oracle.clockSkew.sample(node);
         checkPageFlags(page);
         for (Change change : page.changes()) {
-            eventCount += change.kind() == Change.Kind.PURGED ? 0 : 1;
+            EventOrderCheck earlier = orderChecks.get(change.key());
+            boolean isExpiry = earlier != null && earlier.isExpiryOfSiblings(change);
+            eventCount += change.kind() == Change.Kind.PURGED || isExpiry ? 0 : 1;
             oracle.checkEvent(consumer.behavior, change, openedMillis, this);
             if (change.key().isStrong()) {
                 oracle.strongEvents.checkEvent(request.selection(), change, lastStrongValues, this);

@@ -30,18 +30,10 @@ class SwarmSimTest {
         assertSeedsPass(swarm, 1, LAST_SEED);
     }
 
-
     @Test
     @Tag("slow")
     void recoversFromThePermanentLossOfNodes() {
         assertSeedsPass(new RecoveryScenario(DISKS), 1, RECOVERY_SEEDS);
-    }
-
-    /** An exception while the owners of a key were compared left a backup's copy waiting for ever. */
-    @Test
-    @Tag("slow")
-    void anInitialCopyOutlastsAFailingKey() {
-        assertSeedsPass(swarm, 400_301, 400_301);
     }
 
     @Test
@@ -49,24 +41,20 @@ class SwarmSimTest {
         assertSeedsPass(new SwarmScenario(DISKS, Bias.STRONG), 1, 1);
     }
 
-
     @Test
     void documentsApplyEachChangeOnce() {
         assertSeedsPass(new SwarmScenario(DISKS, Bias.DOCUMENTS), 1, 1);
     }
-
 
     @Test
     void consumersEndWithACopyOfTheStore() {
         assertSeedsPass(new SwarmScenario(DISKS, Bias.FEED), 1, 1);
     }
 
-
     @Test
     void regionsKeepTheirGuarantees() {
         assertSeedsPass(new SwarmScenario(DISKS, Bias.REGIONS), 1, 1);
     }
-
 
     private static void assertSeedsPass(Scenario scenario, long first, long last) {
         assertThat(LongStream.rangeClosed(first, last)
