@@ -1,7 +1,6 @@
 package io.gramme.node.store.storage;
 
 import io.gramme.node.base.runtime.Invariants;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -9,18 +8,18 @@ import org.jspecify.annotations.Nullable;
  * The newest part of a group's index: a sorted map on the heap, comparable to a memtable. It only grows, because a
  * removal is also an entry.
  *
- * <p>It is a B+ tree with a fan-out of 64. Each entry ({@link IndexEntry#BYTES}) shares one array with its key, and an
- * update overwrites the entry in place. Nodes also hold the first eight bytes of each key, so most comparisons need not
- * follow a pointer. A key costs its length plus 53 bytes, and about 18 for its slot, compared with about 180 in a
- * {@code TreeMap}. A skip list would need one object per key and level.
+ * <p>It is a B+ tree with a fan-out of 64, whose nodes hold the addresses of {@link DeltaRecords}. Nodes also hold the
+ * first eight bytes of each key, so most comparisons need not read a record. A key costs its length plus 39 bytes, and
+ * about 18 for its slot, compared with about 180 in a {@code TreeMap}.
  *
  * <p>Confined to the shard's event loop until frozen; then immutable and readable from any thread it is handed to.
  */
 final class IndexDelta {
     private static final int FAN_OUT = 64;
-    /** Heap overhead per record: array header, slot and prefix at two-thirds occupancy, and padding. */
-    private static final int OVERHEAD_BYTES = 16 + 6 + 12 + 4;
+    /** Heap overhead per record: its length, and its address and prefix at two-thirds occupancy. */
+    private static final int OVERHEAD_BYTES = 2 + 6 + 12 + 1;
 
+    private final DeltaRecords records = new DeltaRecords();
     private Node root = new Node(null);
     private int entryCount;
     private long bytes;
@@ -30,22 +29,22 @@ final class IndexDelta {
     /** The newest entry of a key, or {@code null}. */
     @Nullable
     IndexEntry get(byte[] key) {
-        long prefix = IndexKey.longPrefix(key, 0);
+        long prefix = IndexKey.longPrefix(key, 0, key.length);
         Node node = root;
         while (node.children != null) {
             node = node.child(node.floor(prefix, key));
         }
         int index = node.floor(prefix, key);
-        return index >= 0 && compareKey(node.records[index], key) == 0 ? entryOf(node.records[index]) : null;
+        return node.has(index, prefix, key) ? records.entry(node.addresses[index]) : null;
     }
 
     void put(byte[] key, IndexEntry entry) {
         Invariants.check(!frozen, "a frozen delta was written to");
-        Node sibling = put(root, IndexKey.longPrefix(key, 0), key, entry);
+        Node sibling = put(root, IndexKey.longPrefix(key, 0, key.length), key, entry);
         if (sibling != null) {
             Node newRoot = new Node(new Node[FAN_OUT]);
-            newRoot.insert(0, root.records[0], root);
-            newRoot.insert(1, sibling.records[0], sibling);
+            newRoot.insert(0, root.addresses[0], root);
+            newRoot.insert(1, sibling.addresses[0], sibling);
             root = newRoot;
         }
     }
@@ -79,23 +78,23 @@ final class IndexDelta {
         if (node.children != null) {
             int childIndex = Math.max(index, 0);
             Node split = put(node.child(childIndex), prefix, key, entry);
-            node.set(childIndex, node.child(childIndex).records[0]);
-            return split == null ? null : insert(node, childIndex + 1, split.records[0], split);
+            if (index < 0) {
+                node.set(0, node.child(0).addresses[0]);
+            }
+            return split == null ? null : insert(node, childIndex + 1, split.addresses[0], split);
         }
-        if (index >= 0 && compareKey(node.records[index], key) == 0) {
-            entry.encode(ByteBuffer.wrap(node.records[index]), 0);
+        if (node.has(index, prefix, key)) {
+            records.setEntry(node.addresses[index], entry);
             return null;
         }
-        byte[] record = new byte[IndexEntry.BYTES + key.length];
-        entry.encode(ByteBuffer.wrap(record), 0);
-        System.arraycopy(key, 0, record, IndexEntry.BYTES, key.length);
+        int record = records.add(key, entry);
         entryCount++;
-        bytes += record.length + OVERHEAD_BYTES;
+        bytes += IndexEntry.BYTES + key.length + OVERHEAD_BYTES;
         structureChanges++;
         return insert(node, index + 1, record, null);
     }
 
-    private static @Nullable Node insert(Node node, int index, byte[] record, @Nullable Node child) {
+    private static @Nullable Node insert(Node node, int index, int record, @Nullable Node child) {
         if (node.count < FAN_OUT) {
             node.insert(index, record, child);
             return null;
@@ -109,17 +108,9 @@ final class IndexDelta {
         return right;
     }
 
-    private static int compareKey(byte[] record, byte[] key) {
-        return Arrays.compareUnsigned(record, IndexEntry.BYTES, record.length, key, 0, key.length);
-    }
-
-    private static IndexEntry entryOf(byte[] record) {
-        return IndexEntry.decode(ByteBuffer.wrap(record), 0);
-    }
-
     /** A leaf ({@code children} is null), or an inner node that holds the smallest record of each child. */
-    private static final class Node {
-        final byte[][] records = new byte[FAN_OUT][];
+    private final class Node {
+        final int[] addresses = new int[FAN_OUT];
         /** The first eight bytes of each record's key, as {@link IndexKey#longPrefix}. */
         final long[] prefixes = new long[FAN_OUT];
 
@@ -137,6 +128,10 @@ final class IndexDelta {
             return Invariants.checkNotNull(children, "a leaf has no children")[Math.max(index, 0)];
         }
 
+        boolean has(int index, long prefix, byte[] key) {
+            return index >= 0 && prefixes[index] == prefix && records.compareKey(addresses[index], key) == 0;
+        }
+
         /** The position of the greatest record that is not above the key; -1 if all are. */
         int floor(long prefix, byte[] key) {
             int low = 0;
@@ -144,7 +139,7 @@ final class IndexDelta {
             while (low <= high) {
                 int middle = (low + high) >>> 1;
                 long middlePrefix = prefixes[middle];
-                if (middlePrefix == prefix ? compareKey(records[middle], key) <= 0 : middlePrefix < prefix) {
+                if (middlePrefix == prefix ? records.compareKey(addresses[middle], key) <= 0 : middlePrefix < prefix) {
                     low = middle + 1;
                 } else {
                     high = middle - 1;
@@ -156,16 +151,16 @@ final class IndexDelta {
         /** The position of the greatest record that is below the key; -1 if there is none. */
         int lower(long prefix, byte[] key) {
             int floor = floor(prefix, key);
-            return floor >= 0 && compareKey(records[floor], key) == 0 ? floor - 1 : floor;
+            return floor >= 0 && records.compareKey(addresses[floor], key) == 0 ? floor - 1 : floor;
         }
 
-        void set(int index, byte[] record) {
-            records[index] = record;
-            prefixes[index] = IndexKey.longPrefix(record, IndexEntry.BYTES);
+        void set(int index, int record) {
+            addresses[index] = record;
+            prefixes[index] = records.prefix(record);
         }
 
-        void insert(int index, byte[] record, @Nullable Node child) {
-            System.arraycopy(records, index, records, index + 1, count - index);
+        void insert(int index, int record, @Nullable Node child) {
+            System.arraycopy(addresses, index, addresses, index + 1, count - index);
             System.arraycopy(prefixes, index, prefixes, index + 1, count - index);
             set(index, record);
             if (children != null && child != null) {
@@ -182,9 +177,8 @@ final class IndexDelta {
             int leftCount = insertAt == FAN_OUT ? FAN_OUT - 1 : FAN_OUT / 2;
             Node right = new Node(children == null ? null : new Node[FAN_OUT]);
             right.count = FAN_OUT - leftCount;
-            System.arraycopy(records, leftCount, right.records, 0, right.count);
+            System.arraycopy(addresses, leftCount, right.addresses, 0, right.count);
             System.arraycopy(prefixes, leftCount, right.prefixes, 0, right.count);
-            Arrays.fill(records, leftCount, FAN_OUT, null);
             if (children != null && right.children != null) {
                 System.arraycopy(children, leftCount, right.children, 0, right.count);
                 Arrays.fill(children, leftCount, FAN_OUT, null);
@@ -222,13 +216,13 @@ final class IndexDelta {
                 leaf = leaf.next;
                 index = 0;
             }
-            if (leaf == null || (to != null && compareKey(leaf.records[index], to) >= 0)) {
+            if (leaf == null || (to != null && records.compareKey(leaf.addresses[index], to) >= 0)) {
                 leaf = null;
                 return Step.END;
             }
-            byte[] record = leaf.records[index];
-            key = Arrays.copyOfRange(record, IndexEntry.BYTES, record.length);
-            entry = entryOf(record);
+            int record = leaf.addresses[index];
+            key = records.key(record);
+            entry = records.entry(record);
             return Step.ENTRY;
         }
 
@@ -236,14 +230,14 @@ final class IndexDelta {
             if (key != null) {
                 lowerBound = IndexKey.after(key);
             }
-            long prefix = IndexKey.longPrefix(lowerBound, 0);
+            long prefix = IndexKey.longPrefix(lowerBound, 0, lowerBound.length);
             Node node = root;
             while (node.children != null) {
                 node = node.child(node.floor(prefix, lowerBound));
             }
             int floor = node.floor(prefix, lowerBound);
             leaf = node;
-            index = floor >= 0 && compareKey(node.records[floor], lowerBound) == 0 ? floor : floor + 1;
+            index = floor >= 0 && records.compareKey(node.addresses[floor], lowerBound) == 0 ? floor : floor + 1;
             expectedChanges = structureChanges;
         }
 
@@ -288,18 +282,18 @@ final class IndexDelta {
             if (--index < 0 || expectedChanges != structureChanges) {
                 seek();
             }
-            ended = ended || index < 0 || compareKey(leaf.records[index], from) < 0;
+            ended = ended || index < 0 || records.compareKey(leaf.addresses[index], from) < 0;
             if (ended) {
                 return Step.END;
             }
-            byte[] record = leaf.records[index];
-            key = Arrays.copyOfRange(record, IndexEntry.BYTES, record.length);
-            entry = entryOf(record);
+            int record = leaf.addresses[index];
+            key = records.key(record);
+            entry = records.entry(record);
             return Step.ENTRY;
         }
 
         private void seek() {
-            long prefix = IndexKey.longPrefix(key, 0);
+            long prefix = IndexKey.longPrefix(key, 0, key.length);
             leaf = root;
             while (leaf.children != null) {
                 leaf = leaf.child(leaf.lower(prefix, key));

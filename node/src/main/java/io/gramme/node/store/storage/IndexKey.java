@@ -84,13 +84,13 @@ public final class IndexKey {
      *
      * @param offset the key's offset in the array; the key extends to the array's end
      */
-    static long longPrefix(byte[] bytes, int offset) {
-        if (bytes.length - offset >= Long.BYTES) {
+    static long longPrefix(byte[] bytes, int offset, int end) {
+        if (end - offset >= Long.BYTES) {
             return (long) BIG_ENDIAN_LONG.get(bytes, offset) ^ Long.MIN_VALUE;
         }
         long value = 0;
         for (int i = 0; i < Long.BYTES; i++) {
-            value = value << 8 | (offset + i < bytes.length ? bytes[offset + i] & 0xFF : 0);
+            value = value << 8 | (offset + i < end ? bytes[offset + i] & 0xFF : 0);
         }
         return value ^ Long.MIN_VALUE;
     }

@@ -69,7 +69,8 @@ class IndexKeyTest {
         for (int i = 0; i < 200_000; i++) {
             byte[] left = shortKey(random);
             byte[] right = shortKey(random);
-            int order = Long.compare(IndexKey.longPrefix(left, 0), IndexKey.longPrefix(right, 0));
+            int order = Long.compare(
+                    IndexKey.longPrefix(left, 0, left.length), IndexKey.longPrefix(right, 0, right.length));
             if (order == 0) {
                 equalPrefixes++;
             } else {

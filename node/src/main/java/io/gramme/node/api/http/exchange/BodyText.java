@@ -62,6 +62,11 @@ final class BodyText {
         private int byteOffset;
         private int charOffset;
 
+        /** The decoded characters that took one byte each, before the first that took more. */
+        private int narrowChars;
+
+        private boolean isNarrow = true;
+
         RangeReader(int from, int to) {
             this.remaining = ByteBuffer.wrap(bytes, from, to - from);
             this.byteOffset = from;
@@ -72,6 +77,7 @@ final class BodyText {
             if (!remaining.hasRemaining()) {
                 return -1;
             }
+            int bytesBefore = remaining.remaining();
             CharBuffer out = CharBuffer.wrap(into, offset, length);
             if (decoder.decode(remaining, out, true).isError()) {
                 int line = 1;
@@ -80,11 +86,17 @@ final class BodyText {
                 }
                 throw new IOException("line " + line + " is not valid " + charset + "; save the text as UTF-8");
             }
-            return out.position() - offset;
+            int count = out.position() - offset;
+            isNarrow &= count == bytesBefore - remaining.remaining();
+            narrowChars += isNarrow ? count : 0;
+            return count;
         }
 
         /** The arguments of successive calls must not decrease. */
         int byteOffsetOf(long character) {
+            int skipped = (int) Math.max(0, Math.min(character, narrowChars) - charOffset);
+            byteOffset += skipped;
+            charOffset += skipped;
             while (charOffset < character) {
                 int lead = bytes[byteOffset] & 0xff;
                 int size = unitBytes == 2 ? 2 : lead < 0x80 ? 1 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : 4;

@@ -3,6 +3,7 @@ package io.gramme.node.store.storage.engine;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.IndexLookup;
+import io.gramme.node.store.storage.KeySpace;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +36,10 @@ final class IndexEntryCache {
         return hashes[index] == IndexKey.hash(indexKey) && Arrays.equals(keys[index], indexKey) ? lookups[index] : null;
     }
 
-    /** Caches the result of an index lookup if it is a hit. */
+    /** Caches a hit, or the absence of a live record, which the write of a new key looks up several times. */
     void onLookup(byte[] indexKey, IndexLookup lookup) {
-        if (lookup instanceof IndexLookup.Hit) {
+        if (lookup instanceof IndexLookup.Hit
+                || (lookup instanceof IndexLookup.Missing && IndexKey.spaceCode(indexKey) == KeySpace.LIVE.code())) {
             int index = slot(indexKey);
             keys[index] = indexKey;
             hashes[index] = IndexKey.hash(indexKey);
