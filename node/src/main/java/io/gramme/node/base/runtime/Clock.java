@@ -25,4 +25,9 @@ public interface Clock {
     default long monotonicMillis() {
         return monotonicNanos() / 1_000_000;
     }
+
+    /** How long the calling thread has run or waited for a processor, or -1 if that is unknown. Not cheap. */
+    default long threadBusyNanos() {
+        return -1;
+    }
 }

@@ -76,6 +76,11 @@ public interface Files {
         return true;
     }
 
+    /** The bytes that the calling thread's reads have fetched from disks, or -1 if that is unknown. Not cheap. */
+    default long threadDiskReadBytes() {
+        return -1;
+    }
+
     /** Whether reads are known to miss the page cache, so that no slow read has to show it. Constant for a process. */
     default boolean hasSmallCache() {
         return false;

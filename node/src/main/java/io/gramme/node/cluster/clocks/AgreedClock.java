@@ -74,4 +74,9 @@ public final class AgreedClock implements Clock {
     public long monotonicNanos() {
         return localClock.monotonicNanos();
     }
+
+    @Override
+    public long threadBusyNanos() {
+        return localClock.threadBusyNanos();
+    }
 }

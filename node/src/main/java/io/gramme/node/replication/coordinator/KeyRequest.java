@@ -3,6 +3,7 @@ package io.gramme.node.replication.coordinator;
 import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.RequestTimeline;
+import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.ring.Key;
 
 /**
@@ -18,6 +19,11 @@ public interface KeyRequest<R> {
     /** Whether it is a feed's own read, which neither the state of its bucket nor the bucket's share limits. */
     default boolean isForFeed() {
         return operation() == Operation.FEED;
+    }
+
+    /** What the request needs from the local store. */
+    default Prefetcher.Part storedPart() {
+        return Prefetcher.Part.RECORD;
     }
 
     /** Identifies the request in logs. */

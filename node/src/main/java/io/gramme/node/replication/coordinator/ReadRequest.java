@@ -4,6 +4,7 @@ import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.ring.Key;
 import org.jspecify.annotations.Nullable;
 
@@ -82,5 +83,10 @@ public record ReadRequest(
     /** Returns a copy of this read that records its timings separately. */
     public ReadRequest withTimeline(RequestTimeline newTimeline) {
         return new ReadRequest(key, r, pr, budgetMillis, consistent, readAfter, requestId, newTimeline, regions);
+    }
+
+    @Override
+    public Prefetcher.Part storedPart() {
+        return Prefetcher.Part.READ;
     }
 }

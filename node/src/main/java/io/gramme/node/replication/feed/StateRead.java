@@ -17,6 +17,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.ring.Key;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -130,5 +131,10 @@ record StateRead(Key key, boolean fromAllOwners, int budgetMillis, RequestTimeli
                 .max(Sibling::byTimestamp)
                 .map(newest -> newest.content().tombstone() ? Change.Kind.DELETED : Change.Kind.EXPIRED)
                 .orElse(record.siblings().isEmpty() ? Change.Kind.PURGED : Change.Kind.DELETED);
+    }
+
+    @Override
+    public Prefetcher.Part storedPart() {
+        return Prefetcher.Part.READ;
     }
 }

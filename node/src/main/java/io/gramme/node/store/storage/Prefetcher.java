@@ -33,7 +33,10 @@ public interface Prefetcher {
         /** Only the key's index entries, which is enough to overwrite or remove it. */
         HEADER,
         /** The index entries and the records. */
-        RECORD
+        RECORD,
+
+        /** Like {@link #RECORD}, for a request that writes at most the live record. It skips empty key spaces. */
+        READ
     }
 
     /** Whether to call {@link #whenCached}, because the read would block or earlier tasks are waiting for this key. */

@@ -222,4 +222,9 @@ public final class NioFiles implements Files {
     static IOException withPath(String path, IOException e) {
         return new IOException(path + ": " + e.getMessage(), e);
     }
+
+    @Override
+    public long threadDiskReadBytes() {
+        return ThreadCounters.diskReadBytes();
+    }
 }

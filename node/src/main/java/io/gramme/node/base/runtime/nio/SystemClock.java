@@ -20,4 +20,9 @@ public final class SystemClock implements Clock {
     public long monotonicNanos() {
         return System.nanoTime();
     }
+
+    @Override
+    public long threadBusyNanos() {
+        return ThreadCounters.busyNanos();
+    }
 }

@@ -310,7 +310,7 @@ public final class ReplicaService {
     }
 
     private void onRead(ReplicaRead read, boolean durable, Responder responder) {
-        if (!shard.prefetcher().mustWait(read.key(), Part.RECORD)) {
+        if (!shard.prefetcher().mustWait(read.key(), Part.READ)) {
             serveRead(read, durable, responder);
             return;
         }
@@ -323,7 +323,7 @@ public final class ReplicaService {
             if (store == null || knownEntry(store, read) != null) {
                 serveRead(read, durable, responder);
             } else {
-                shard.prefetcher().whenCached(read.key(), Part.RECORD, 0, () -> serveRead(read, durable, responder));
+                shard.prefetcher().whenCached(read.key(), Part.READ, 0, () -> serveRead(read, durable, responder));
             }
         });
     }

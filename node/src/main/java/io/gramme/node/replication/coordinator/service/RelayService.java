@@ -101,10 +101,10 @@ final class RelayService {
     }
 
     private void onRead(RelayRead read, Responder responder) {
-        if (!shard.prefetcher().mustWait(read.key(), Part.RECORD)) {
+        if (!shard.prefetcher().mustWait(read.key(), Part.READ)) {
             admit(read, responder);
         } else if (!shard.refuseIfDiskIsBehind(responder)) {
-            shard.prefetcher().whenCached(read.key(), Part.RECORD, 0, () -> admit(read, responder));
+            shard.prefetcher().whenCached(read.key(), Part.READ, 0, () -> admit(read, responder));
         }
     }
 

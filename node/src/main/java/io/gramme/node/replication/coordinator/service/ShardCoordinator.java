@@ -42,7 +42,6 @@ import io.gramme.node.replication.coordinator.shard.RequestTimer;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.replication.coordinator.write.Gateway;
-import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.ReplicaTrust;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
@@ -208,7 +207,7 @@ public final class ShardCoordinator {
         if (onDone == null) {
             return;
         }
-        if (!shard.prefetcher().mustWait(request.key(), Part.RECORD)) {
+        if (!shard.prefetcher().mustWait(request.key(), request.storedPart())) {
             start(request, onDone);
         } else if (shard.prefetcher().isFull()) {
             // A request that times out leaves the gate, but stays in the prefetcher until its read ends.
@@ -233,7 +232,7 @@ public final class ShardCoordinator {
 
         void begin() {
             shard.timer.add(this);
-            shard.prefetcher().whenCached(request.key(), Part.RECORD, request.valueBytes(), this::onCached);
+            shard.prefetcher().whenCached(request.key(), request.storedPart(), request.valueBytes(), this::onCached);
         }
 
         private int remainingMillis(long nowNanos) {

@@ -178,6 +178,11 @@ final class GroupStore {
         replace(indexKey, lookup(indexKey), entry);
     }
 
+    /** Like {@link #lookup}, but may report a removal as missing. */
+    IndexLookup lookupToRead(byte[] indexKey) {
+        return recentKeys.record(indexKey) instanceof Storage.Absent ? IndexLookup.Missing.MISSING : lookup(indexKey);
+    }
+
     /** Looks up a key in the index, through the cache of recent entries. */
     IndexLookup lookup(byte[] indexKey) {
         IndexLookup result = recentKeys.lookup(indexKey);

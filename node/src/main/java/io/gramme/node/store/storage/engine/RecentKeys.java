@@ -157,11 +157,10 @@ final class RecentKeys {
         slot.records[IndexKey.spaceCode(indexKey)] = null;
     }
 
-    /** Keeps the record that the key's lookup points to, unless it is very large or may be readable later. */
+    /** Keeps the key's record or its absence, unless it is very large or may be readable later. */
     void putRecord(byte[] indexKey, @Nullable ReadOutcome record) {
         Slot slot = find(indexKey);
-        boolean isFinal =
-                record instanceof Storage.Found || (record instanceof Storage.Unreadable failed && failed.corrupt());
+        boolean isFinal = record != null && !(record instanceof Storage.Unreadable failed && !failed.corrupt());
         if (slot != null && isFinal && bytesOf(record) <= GENERATION_BYTES / 2) {
             slot.records[IndexKey.spaceCode(indexKey)] = record;
             youngBytes += bytesOf(record);

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +41,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A check costs a system call. Cursors always make it, once per page, and batches once per task. Other reads make it
  * only while the shard is probing. A slow read makes it probe the next few keys, and each miss keeps it probing for
- * much longer. A read is also slow if its thread was preempted, so each round of probes that finds nothing doubles the
- * number of slow reads that start the next.
+ * much longer. A read is also slow if its thread was preempted or had to decompress it, so it counts only if the thread
+ * has read from a disk. That check costs time too, so each one that leads to no miss doubles the number of slow reads
+ * before the next.
  */
 final class ShardPrefetcher implements Prefetcher, LoadedRanges {
     /** The {@link #load} at which requests are rejected. At twice as much, tasks block the loop. */
@@ -80,6 +82,7 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
     private int remainingProbes;
     private int slowReads;
     private int slowReadsNeeded = 1;
+    private long diskReadBytes;
     private boolean closed;
 
     /** Reads a key and discards the result. */
@@ -88,8 +91,12 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
         void read(KeySpace space, Key key, Part part);
     }
 
-    /** @param alwaysProbes see {@link Files#hasSmallCache} */
-    record Ports(Clock clock, SerialExecutor loop, Executor readers, boolean alwaysProbes) {}
+    /**
+     * @param alwaysProbes see {@link Files#hasSmallCache}
+     * @param diskReadBytes see {@link Files#threadDiskReadBytes}
+     */
+    record Ports(
+            Clock clock, SerialExecutor loop, Executor readers, boolean alwaysProbes, LongSupplier diskReadBytes) {}
 
     ShardPrefetcher(KeyReader keyReader, Ports ports) {
         this.keyReader = keyReader;
@@ -116,7 +123,11 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
     /** Receives the duration of each synchronous read. */
     void onRead(long nanos) {
         if (nanos >= SLOW_READ_NANOS && !isProbing() && ++slowReads >= slowReadsNeeded) {
-            probeNext(PROBES_AFTER_SLOW_READ);
+            long before = diskReadBytes;
+            diskReadBytes = ports.diskReadBytes().getAsLong();
+            if (diskReadBytes < 0 || diskReadBytes != before) {
+                probeNext(PROBES_AFTER_SLOW_READ);
+            }
             slowReads = 0;
             slowReadsNeeded = Math.min(2 * slowReadsNeeded, MAX_SLOW_READS);
         }
@@ -183,7 +194,7 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
     private void readKeys(List<Key> keys, Part part) {
         PendingRead read = Invariants.checkNotNull(current, "an attempt is running");
         read.readEach(keys, key -> {
-            Part needed = isIndexed.test(key) ? Part.RECORD : part;
+            Part needed = part == Part.HEADER && isIndexed.test(key) ? Part.RECORD : part;
             read.readEach(SPACES, space -> keyReader.read(space, key, needed));
         });
     }

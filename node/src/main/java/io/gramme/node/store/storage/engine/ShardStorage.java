@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 /** One shard's {@link Storage}: its index groups over the shared log. Confined to the shard's event loop. */
 final class ShardStorage implements Storage, MerkleTrees {
     private static final Unreadable CLOSED = new Unreadable("the store is closed");
-    /** The frame header and key, which are unknown when space is reserved. */
-    private static final long TYPICAL_FRAME_OVERHEAD_BYTES = 80;
-
     private final Partitions partitions;
     private final ShardLog log;
     private final SegmentReader segmentReader;
@@ -43,7 +40,7 @@ final class ShardStorage implements Storage, MerkleTrees {
     private final Clock clock;
     private final StorageMetrics metrics;
     private final ShardPrefetcher prefetcher;
-    private final WriteAllowance allowance;
+    private final WriteReservations reservations;
     private final DiskPressure pressure;
     private ShardNameIndex names = ShardNameIndex.NONE;
     private @Nullable GroupedTermIndexes terms;
@@ -66,18 +63,7 @@ final class ShardStorage implements Storage, MerkleTrees {
             WriteAllowance allowance,
             DiskPressure pressure) {}
 
-    /** A single-use reservation of payload bytes. */
-    private static final class ShardReservation implements Reservation {
-        final int payloadBytes;
-        boolean used;
-
-        ShardReservation(int payloadBytes) {
-            this.payloadBytes = payloadBytes;
-        }
-    }
-
     ShardStorage(Partitions partitions, Components components, SerialExecutor loop, EnginePorts ports) {
-        this.allowance = components.allowance();
         this.pressure = components.pressure();
         this.partitions = partitions;
         this.clock = ports.meter().clock();
@@ -88,8 +74,10 @@ final class ShardStorage implements Storage, MerkleTrees {
         };
         this.prefetcher = new ShardPrefetcher(
                 this::touch,
-                new ShardPrefetcher.Ports(clock, loop, readers, ports.files().hasSmallCache()));
+                new ShardPrefetcher.Ports(
+                        clock, loop, readers, ports.files().hasSmallCache(), ports.files()::threadDiskReadBytes));
         this.log = components.log();
+        this.reservations = new WriteReservations(log, components.allowance(), pressure, metrics);
         this.segmentReader = components.segmentReader();
         this.damageListener = components.damageListener();
         this.ownedGroups = components.ownedGroups();
@@ -227,11 +215,17 @@ final class ShardStorage implements Storage, MerkleTrees {
 
     /** Makes the file accesses that reading or committing a key would make. Damage is left for the read to report. */
     private void touch(KeySpace space, Key key, Prefetcher.Part part) {
-        GroupStore group = groups[IndexGroups.ofPartition(partitions.of(key.hash()))];
+        int partition = partitions.of(key.hash());
+        GroupStore group = groups[IndexGroups.ofPartition(partition)];
         byte[] indexKey = IndexKey.of(partitions, space, key);
         if (group != null
+                && part == Prefetcher.Part.READ
+                && space != KeySpace.LIVE
+                && group.isEmpty(space, partition)) {
+            prefetcher.recentKeys().putRecord(indexKey, Absent.ABSENT);
+        } else if (group != null
                 && group.lookup(indexKey) instanceof IndexLookup.Hit hit
-                && part == Prefetcher.Part.RECORD
+                && part != Prefetcher.Part.HEADER
                 && group.pending(indexKey) == null) {
             readRecord(indexKey, hit.entry(), space, key, null);
         }
@@ -282,7 +276,7 @@ final class ShardStorage implements Storage, MerkleTrees {
     }
 
     private ReadOutcome readStored(GroupStore group, byte[] indexKey, KeySpace space, Key key, byte @Nullable [] into) {
-        IndexLookup found = group.lookup(indexKey);
+        IndexLookup found = group.lookupToRead(indexKey);
         if (found instanceof IndexLookup.Damaged damaged) {
             return reportUnreadable(group, damaged.damage());
         }
@@ -313,7 +307,7 @@ final class ShardStorage implements Storage, MerkleTrees {
                     : new HeaderFound(pending.entry.header(), pending.entry.payload().length);
         }
         long startNanos = clock.monotonicNanos();
-        IndexLookup found = group.lookup(indexKey);
+        IndexLookup found = group.lookupToRead(indexKey);
         prefetcher.onRead(clock.monotonicNanos() - startNanos);
         if (found instanceof IndexLookup.Hit hit) {
             return new HeaderFound(hit.entry().header(), payloadBytes(hit.entry(), key));
@@ -334,23 +328,7 @@ final class ShardStorage implements Storage, MerkleTrees {
     @Override
     public ReserveOutcome reserve(WriteKind kind, int payloadBytes) {
         prefetcher.checkMayWrite();
-        RefusalReason refusal = log.refusalReason(kind, payloadBytes);
-        if (refusal == null && kind == WriteKind.ORDINARY && terms != null && terms.isBehindWithFlushes()) {
-            refusal = RefusalReason.OVERLOADED;
-        }
-        if (refusal != null) {
-            countRefusal(refusal);
-            return new Refused(refusal);
-        }
-        boolean waitsForCompaction = pressure.needsAllowance(kind)
-                ? !allowance.tryAcquire(payloadBytes + TYPICAL_FRAME_OVERHEAD_BYTES)
-                : log.diskSpace().yieldsToCompaction(pressure.kindOnDisk(kind, payloadBytes)) && pressure.reclaiming;
-        if (waitsForCompaction) {
-            metrics.refused(StorageMetrics.RefusalReason.COMPACTION_BEHIND);
-            return new Refused(RefusalReason.OVERLOADED);
-        }
-        log.reserve(payloadBytes);
-        return new Reserved(new ShardReservation(payloadBytes));
+        return reservations.reserve(kind, payloadBytes, terms);
     }
 
     @Override
@@ -373,33 +351,15 @@ final class ShardStorage implements Storage, MerkleTrees {
         return "the disk is full: " + log.diskSpace().text();
     }
 
-    private void countRefusal(RefusalReason refusal) {
-        if (refusal == RefusalReason.DISK_FULL) {
-            metrics.refused(StorageMetrics.RefusalReason.DISK_FULL);
-        } else if (refusal == RefusalReason.OVERLOADED) {
-            metrics.refused(StorageMetrics.RefusalReason.QUEUE_FULL);
-        }
-    }
-
     @Override
     public void release(Reservation reservation) {
-        log.release(consume(reservation, 0));
-    }
-
-    private static int consume(Reservation reservation, int payloadBytes) {
-        ShardReservation grant = (ShardReservation) reservation;
-        Invariants.check(!grant.used, "a reservation was used twice");
-        if (payloadBytes > grant.payloadBytes) {
-            throw new IllegalArgumentException(payloadBytes + " bytes exceed the reservation of " + grant.payloadBytes);
-        }
-        grant.used = true;
-        return grant.payloadBytes;
+        log.release(WriteReservations.consume(reservation, 0));
     }
 
     @Override
     public void write(Reservation reservation, KeySpace space, Key key, Entry entry, OnDurable onDurable) {
         int payloadBytes = entry.payload().length;
-        int reservedBytes = consume(reservation, payloadBytes);
+        int reservedBytes = WriteReservations.consume(reservation, payloadBytes);
         int flags = entry.header().flags();
         Invariants.check((flags & ~Byte.MAX_VALUE) == 0, "header flags %s", flags);
         int frameBytes = ShardLog.putFrameBytes(key, payloadBytes);
@@ -454,7 +414,7 @@ final class ShardStorage implements Storage, MerkleTrees {
 
     @Override
     public void remove(Reservation reservation, KeySpace space, Key key, OnDurable onDurable) {
-        int reservedBytes = consume(reservation, 0);
+        int reservedBytes = WriteReservations.consume(reservation, 0);
         byte[] indexKey = IndexKey.of(partitions, space, key);
         PendingWrite write =
                 new PendingWrite(group(key), indexKey, null, ShardLog.removeFrameBytes(key), guarded(key, onDurable));

@@ -68,13 +68,29 @@ class PrefetchTest {
         int[] probes = {0};
         ShardPrefetcher preempted = new ShardPrefetcher(
                 (space, key, part) -> probes[0] += space == KeySpace.LIVE ? 1 : 0,
-                new ShardPrefetcher.Ports(clock, Runnable::run, Runnable::run, false));
+                new ShardPrefetcher.Ports(clock, Runnable::run, Runnable::run, false, () -> -1));
         int reads = 100_000;
         for (int i = 0; i < reads; i++) {
             preempted.mustWait(key("key0"), Part.RECORD);
             preempted.onRead(i % 100 == 0 ? 1_000_000 : 1_000);
         }
         assertThat(probes[0]).isBetween(reads / 20, reads / 10);
+    }
+
+    @Test
+    void aSlowReadStartsProbesOnlyIfItsThreadHasReadFromADisk() {
+        int[] probes = {0};
+        long[] diskBytes = {0};
+        ShardPrefetcher preempted = new ShardPrefetcher(
+                (space, key, part) -> probes[0]++,
+                new ShardPrefetcher.Ports(clock, Runnable::run, Runnable::run, false, () -> diskBytes[0]));
+        for (int i = 0; i < 1_100; i++) {
+            assertThat(probes[0]).as("before read %d", i).matches(count -> count == 0 || diskBytes[0] > 0);
+            diskBytes[0] += i < 1_000 ? 0 : 4_096;
+            preempted.onRead(1_000_000);
+            preempted.mustWait(key("key0"), Part.READ);
+        }
+        assertThat(probes[0]).isPositive();
     }
 
     @Test

@@ -113,6 +113,34 @@ class SmallCacheTest {
     }
 
     @Test
+    void aReadSkipsAnEmptyKeySpaceEvenIfItFillsMeanwhile() {
+        Key key = fill(10).get(0);
+        fixture.put(KeySpace.HINT, key, new byte[] {7}, durability -> {});
+        fixture.loops.settle();
+        fixture.flush();
+        fixture.remove(KeySpace.HINT, key, durability -> {});
+        fixture.loops.settle();
+        restartWithSmallCache();
+        storage().prefetcher().whenCached(key, Part.READ, 0, () -> {});
+        finishReads();
+        files.pageCache().evictAll();
+
+        assertThat(storage().prefetcher().mustWait(key, Part.READ)).isFalse();
+        assertThat(storage().header(KeySpace.HINT, key)).isEqualTo(Storage.Absent.ABSENT);
+        assertThat(cache.blockingReads).isEmpty();
+        assertThat(storage().prefetcher().mustWait(key, Part.RECORD))
+                .as("a write needs the removal")
+                .isTrue();
+
+        storage()
+                .prefetcher()
+                .whenCached(
+                        key, Part.RECORD, 0, () -> fixture.put(KeySpace.HINT, key, new byte[] {8}, durability -> {}));
+        finishReads();
+        assertThat(storage().read(KeySpace.HINT, key)).isInstanceOf(Storage.Found.class);
+    }
+
+    @Test
     void aScanYieldsOnRemovalsAndSeesTheChangesMadeMeanwhile() {
         List<Key> keys = fill(24 * PendingRead.MAX_REMOVALS_PER_ATTEMPT);
         Key last = keys.get(keys.size() - 1);
