@@ -143,6 +143,8 @@ public final class Cluster {
         NodeHost host = new NodeHost(shape, number, simulation, metrics, new DelegatingTap());
         hosts.add(host);
         machines.add(simulation.newMachine(ClusterShape.name(number), host));
+        // Half of the machines have idle time for background work, and the others have only its shares.
+        machines.get(number).clock().setBusy(number % 2 == 0 ? 0.3 : 1);
         for (int other = 0; other < number && shape.hasRegions(); other++) {
             simulation
                     .network()

@@ -23,6 +23,8 @@ import java.util.stream.Stream;
  * copy: a backup's copy, an index's build   1      1/32      the floor
  * </pre>
  *
+ * <p>A serving node raises the last two shares to its {@link SpareCapacity}.
+ *
  * <p>Each task also has a floor: a third bucket, whose tokens replace those of its share. Neither overload nor the debt
  * of urgent compaction can therefore stop a task. Every grant counts towards the floor, so it adds nothing to a share.
  *
@@ -62,6 +64,7 @@ final class BudgetCore {
             .thenComparingLong(queue -> queue.requests.element().enqueuedNanos);
 
     private final NodeLoad load;
+    private final SpareCapacity spare;
     private final Map<Task, TaskQueue> queues = new EnumMap<>(Task.class);
     private final Bucket total = new Bucket();
     private final Bucket recovery = new Bucket();
@@ -106,6 +109,7 @@ final class BudgetCore {
 
     BudgetCore(long limitBytesPerSecond, long nowNanos) {
         this.load = new NodeLoad(nowNanos);
+        this.spare = new SpareCapacity(nowNanos);
         this.refilledNanos = nowNanos;
         for (Task task : Task.values()) {
             Bucket share = switch (task) {
@@ -125,6 +129,7 @@ final class BudgetCore {
 
     void onLoad(LoadObserver.Report report, long nowNanos) {
         load.onReport(report, nowNanos);
+        spare.onReport(report, nowNanos);
         refill(nowNanos);
     }
 
@@ -158,6 +163,9 @@ final class BudgetCore {
                     .min(NEXT_TO_SERVE)
                     .orElse(null);
             if (next == null) {
+                if (waiting().anyMatch(queue -> queue.share != recovery)) {
+                    spare.onWanted();
+                }
                 return granted;
             }
             for (TaskQueue other : queues.values()) {
@@ -211,8 +219,9 @@ final class BudgetCore {
         };
         total.refill(seconds, limitBytesPerSecond);
         recovery.refill(seconds, share(recoveryDivisor));
-        maintenance.refill(seconds, share(level == Level.IDLE ? 1 : LOW_DIVISOR));
-        copy.refill(seconds, share(load.hasClients(nowNanos) ? COPY_DIVISOR : 1));
+        long spareBytesPerSecond = level == Level.SERVING ? (long) (spare.part() * limitBytesPerSecond) : 0;
+        maintenance.refill(seconds, Math.max(spareBytesPerSecond, maintenanceBytesPerSecond()));
+        copy.refill(seconds, Math.max(spareBytesPerSecond, share(load.hasClients(nowNanos) ? COPY_DIVISOR : 1)));
         long floorBytesPerSecond = Math.min(FLOOR_BYTES_PER_SECOND, limitBytesPerSecond / FLOOR_DIVISOR);
         queues.values().forEach(queue -> queue.floor.refill(seconds, floorBytesPerSecond));
     }
@@ -225,8 +234,9 @@ final class BudgetCore {
         return recovery.bytesPerSecond;
     }
 
+    /** The share, without spare capacity: that adds steps, but must not lengthen them. */
     long maintenanceBytesPerSecond() {
-        return maintenance.bytesPerSecond;
+        return share(level == Level.IDLE ? 1 : LOW_DIVISOR);
     }
 
     /** The current state, for display to operators. */

@@ -29,9 +29,9 @@ final class LatencyWindow {
         return total;
     }
 
-    /** The upper bound of the bucket that contains the 99th percentile, in nanoseconds; 0 if empty. */
-    long p99Nanos() {
-        long above = total / 100;
+    /** The upper bound of the bucket that contains a percentile, in nanoseconds; 0 if empty. */
+    long percentileNanos(int percent) {
+        long above = total * (100 - percent) / 100;
         for (int i = BUCKETS - 1; i >= 0; i--) {
             above -= counts[i];
             if (above < 0) {

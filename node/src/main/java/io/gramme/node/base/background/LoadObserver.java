@@ -20,8 +20,15 @@ final class LoadObserver implements AdmissionMetrics {
     private boolean overloaded;
     private long nextReportNanos;
 
-    /** The requests since the previous report, and whether any was shed because of overload. */
-    record Report(LatencyWindow latencies, boolean overloaded) {}
+    private long busyNanos = -1;
+
+    /**
+     * The time since the previous report.
+     *
+     * @param overloaded whether any request was shed because of overload
+     * @param busyFraction the part of the time for which the loop had work; 1 if that is unknown
+     */
+    record Report(LatencyWindow latencies, boolean overloaded, double busyFraction) {}
 
     LoadObserver(AdmissionMetrics delegate, Clock clock, Consumer<Report> onReport) {
         this.delegate = delegate;
@@ -48,8 +55,12 @@ final class LoadObserver implements AdmissionMetrics {
     private void reportIfDue() {
         long nowNanos = clock.monotonicNanos();
         if (nowNanos - nextReportNanos >= 0) {
+            long busyBefore = busyNanos;
+            busyNanos = clock.threadBusyNanos();
+            double elapsedNanos = (double) (nowNanos - nextReportNanos + REPORT_NANOS);
+            double busyFraction = busyBefore < 0 || busyNanos < 0 ? 1 : (busyNanos - busyBefore) / elapsedNanos;
             nextReportNanos = nowNanos + REPORT_NANOS;
-            onReport.accept(new Report(latencies, overloaded));
+            onReport.accept(new Report(latencies, overloaded, busyFraction));
             latencies = new LatencyWindow();
             overloaded = false;
         }

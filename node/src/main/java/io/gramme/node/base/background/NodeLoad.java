@@ -2,7 +2,7 @@ package io.gramme.node.base.background;
 
 /**
  * Tracks whether the node serves or sheds requests, which decides the shares of background work. It also measures the
- * clients' p99, but only for operators: latency has many causes, so no rate depends on it.
+ * clients' p99, but only for operators: latency has many causes, so no share depends on it.
  *
  * <p>Pure: time is an argument.
  */
@@ -49,7 +49,7 @@ final class NodeLoad {
         }
         window.add(report.latencies());
         if (nowNanos - windowStartNanos >= WINDOW_NANOS) {
-            p99Nanos = window.total() < MIN_REQUESTS ? 0 : window.p99Nanos();
+            p99Nanos = window.total() < MIN_REQUESTS ? 0 : window.percentileNanos(99);
             if (p99Nanos > 0 && windowBackgroundBytes <= QUIET_BYTES) {
                 quietP99Nanos = p99Nanos;
             }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class BackgroundBudgetSimTest {
@@ -172,6 +173,59 @@ class BackgroundBudgetSimTest {
         assertRate(task, LOW_RATE);
         stopClients.run();
         assertRate(task, HIGH_RATE / 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FEED, 32", "INDEX, 32", "PURGE, 8"})
+    void workUsesIdleTimeAndReturnsItWithinASecond(Task task, int divisor) {
+        budget.setLimit(HIGH_RATE);
+        clock.setBusy(0.1);
+        Runnable stopFastClients = serveClients(LATENCY_NANOS);
+        keepRequesting(task, 1 << 17);
+        run(2);
+        assertRate(task, HIGH_RATE);
+
+        clock.setBusy(1);
+        run(1);
+        assertThat(measureRate(task, 1)).isCloseTo(HIGH_RATE / divisor, withinPercentage(10));
+
+        clock.setBusy(0.1);
+        run(2);
+        assertRate(task, HIGH_RATE);
+        stopFastClients.run();
+        serveClients(20 * LATENCY_NANOS);
+        run(1);
+        assertThat(measureRate(task, 1)).as("beside a slow disk").isCloseTo(HIGH_RATE / divisor, withinPercentage(10));
+        assertRate(task, HIGH_RATE / divisor);
+    }
+
+    @Test
+    void workSettlesAtTheTimeThatClientsLeave() {
+        budget.setLimit(HIGH_RATE);
+        serveClients(LATENCY_NANOS);
+        keepRequesting(Task.INDEX, STEP_BYTES);
+        // Clients take 0.35 of the loop's time, and the whole limit would take twice that time.
+        for (int tick = 0; tick < 200; tick++) {
+            long before = grantedBytes.getOrDefault(Task.INDEX, 0L);
+            loop.runFor(Duration.ofMillis(50));
+            clock.setBusy(Math.min(1, 0.35 + 2.0 * 20 * (grantedBytes.get(Task.INDEX) - before) / HIGH_RATE));
+        }
+        clock.setBusy(0.85);
+
+        assertThat(measureRate(Task.INDEX, 1)).isCloseTo(HIGH_RATE / 4, withinPercentage(15));
+    }
+
+    @Test
+    void newWorkBeginsAtItsShareAndIdleTimeAddsNothingUnderOverload() {
+        budget.setLimit(HIGH_RATE);
+        clock.setBusy(0.1);
+        serveClients(LATENCY_NANOS);
+        run(10);
+        keepRequesting(Task.INDEX, STEP_BYTES);
+        assertThat(measureRate(Task.INDEX, 1)).isLessThan(HIGH_RATE / 8);
+
+        repeat(metrics -> metrics.shed(AdmissionMetrics.ShedReason.MEMORY));
+        assertRate(Task.INDEX, FLOOR_RATE);
     }
 
     @Test

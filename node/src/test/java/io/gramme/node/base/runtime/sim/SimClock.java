@@ -18,6 +18,9 @@ public final class SimClock implements Clock {
     private long baseLoopNanos;
     private long baseNanos;
     private long wallOffsetMillis;
+    private double busyFraction = 1;
+    private long busySinceNanos;
+    private long earlierBusyNanos;
 
     public SimClock(SimLoop loop) {
         this.loop = loop;
@@ -45,6 +48,18 @@ public final class SimClock implements Clock {
     /** Sets the wall clock to the correct time. */
     public void correctWall() {
         wallOffsetMillis = loop.nowNanos() / MILLION - monotonicNanos() / MILLION;
+    }
+
+    /** Tasks take no virtual time, so this sets the part of the time for which threads report having been busy. */
+    public void setBusy(double fraction) {
+        earlierBusyNanos = threadBusyNanos();
+        busySinceNanos = monotonicNanos();
+        busyFraction = fraction;
+    }
+
+    @Override
+    public long threadBusyNanos() {
+        return earlierBusyNanos + (long) (busyFraction * (monotonicNanos() - busySinceNanos));
     }
 
     @Override
