@@ -2,6 +2,7 @@ package io.gramme.node.cluster.backup;
 
 import io.gramme.gossip.Announcement;
 import io.gramme.node.base.admission.Deadline;
+import io.gramme.node.base.background.Pace;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.backup.BackupEntry.Damage;
 import io.gramme.node.cluster.backup.BackupEntry.Progress;
@@ -40,6 +41,7 @@ public final class BackupRegistry {
     private final MetadataMap<Integer, BackupEntry> map;
     private final MetadataReplicator replicator;
     private List<String> reportedReasons = List.of();
+    private Pace copy = new Pace();
     private boolean replicating;
     private boolean stopped;
 
@@ -51,7 +53,7 @@ public final class BackupRegistry {
             Optional<byte[]> stored) {
         this.ports = ports;
         this.timers = replicatorPorts.timers();
-        BackupRules rules = new BackupRules(this::startReplicating);
+        BackupRules rules = new BackupRules(this::onChanged);
         this.map = new MetadataMap<>(ports, rules, stored.or(() -> Optional.of(rules.encode(new TreeMap<>()))));
         var kind = new MetadataReplicator.Kind<>(
                 ANNOUNCEMENT_KIND, BackupPush.class, BackupPush::new, BackupReply::new, stale -> {});
@@ -76,6 +78,21 @@ public final class BackupRegistry {
             startReplicating();
             replicator.onAnnouncement(announcement, from);
         }
+    }
+
+    private void onChanged(SortedMap<Integer, BackupEntry> entries) {
+        startReplicating();
+        if (entries.get(Progress.KEY) instanceof Progress progress
+                && progress.report().copied() != BackupReport.NO_COPY) {
+            copy.onProgress(progress.receivedMillis(), progress.report().copied());
+        } else {
+            copy = new Pace();
+        }
+    }
+
+    /** The pace of the running copy, from the reports that this node has seen; {@code null} if it is unknown. */
+    public Pace.@Nullable Estimate copyProgress() {
+        return copy.estimate(ports.clock().wallMillis());
     }
 
     private void startReplicating() {

@@ -19,14 +19,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Merges and encodes the backup's state. The newest write of each register wins. The format is that of {@link
  * DataOutputStream}: a version, a count, and for each register its key and its components in order.
  *
- * @param onChange runs once a change is durable
+ * @param onChange receives the registers once a change is durable
  */
-record BackupRules(Runnable onChange) implements MetadataMap.Rules<Integer, BackupEntry> {
+record BackupRules(Consumer<SortedMap<Integer, BackupEntry>> onChange)
+        implements MetadataMap.Rules<Integer, BackupEntry> {
     private static final int VERSION = 1;
     private static final int MAX_BACKLOG = 100;
 
@@ -63,7 +65,7 @@ record BackupRules(Runnable onChange) implements MetadataMap.Rules<Integer, Back
 
     @Override
     public void publish(SortedMap<Integer, BackupEntry> entries) {
-        onChange.run();
+        onChange.accept(entries);
     }
 
     @Override

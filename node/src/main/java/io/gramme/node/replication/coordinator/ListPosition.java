@@ -42,4 +42,9 @@ public record ListPosition(Order order, long hash, byte[] name) {
     public NameRange remainderOf(NameRange selected) {
         return name.length == 0 ? selected : selected.remainderAfter(selected.restoreSharedPrefix(name));
     }
+
+    /** The part of a bucket's keys that precedes this position, because partitions are listed in the order of hashes. */
+    public double fraction() {
+        return (hash >>> 48) / (double) (1 << 16);
+    }
 }

@@ -2,6 +2,7 @@ package io.gramme.node.replication.find;
 
 import io.gramme.node.base.admission.BucketShare;
 import io.gramme.node.base.admission.FairSlots;
+import io.gramme.node.base.background.Pace;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.membership.ClusterView;
@@ -15,6 +16,7 @@ import io.gramme.node.replication.coordinator.ServingCheck;
 import io.gramme.node.replication.coordinator.service.Admission;
 import io.gramme.node.replication.coordinator.service.ShardCoordinator;
 import io.gramme.node.replication.coordinator.shard.Shard;
+import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.terms.IndexSpec;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
@@ -151,5 +153,11 @@ public final class Finds {
         } else {
             new StatusPoll(shard, scanner, ring, index, budgetMillis).start(onStatus);
         }
+    }
+
+    /** The progress of this shard's own build, which stands for that of all others. */
+    public Pace.@Nullable Estimate buildProgress(IndexSpec index) {
+        ShardStore store = shard.store();
+        return store == null ? null : store.records().storage().terms().buildProgress(index.id());
     }
 }

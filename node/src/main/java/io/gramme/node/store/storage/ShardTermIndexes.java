@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage;
 
+import io.gramme.node.base.background.Pace;
 import io.gramme.node.store.terms.IndexSpec;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,11 @@ public interface ShardTermIndexes {
      */
     default Step work(int maxBytes) {
         return new Step(0, true);
+    }
+
+    /** The progress of this shard's build of an index, or {@code null} if none is running or it has just begun. */
+    default Pace.@Nullable Estimate buildProgress(long indexId) {
+        return null;
     }
 
     /** Whether an index has the entries of all keys in a partition's group. */

@@ -2845,6 +2845,7 @@ components:
         keys: {type: array, items: {$ref: "#/components/schemas/ListedKey"}}
         next: {type: string, description: The cursor of the next page. Absent at the end of the list.}
         cursor: {type: string, description: The same as `next`.}
+        progress: &progress {type: number, description: "The estimated finished part, from 0 to 1. Absent at the end, and if it is unknown."}
     ListedKey:
       type: object
       properties:
@@ -2923,6 +2924,7 @@ components:
         bytes: {type: integer, format: int64, description: The approximate stored size on one replica.}
         complete: {type: boolean}
         next: {type: string, description: The cursor of the next step. Absent if the count is complete.}
+        progress: *progress
     ClearStep:
       type: object
       required: [deleted, complete]
@@ -2931,6 +2933,7 @@ components:
         unconfirmed: {type: integer, description: The number of further deletes that failed but may have taken effect. Absent if there are none.}
         complete: {type: boolean}
         next: {type: string, description: The cursor of the next step. Absent if the clear is complete.}
+        progress: *progress
     Place:
       type: object
       required: [partition, hash, owners, fallbacks, epoch]
@@ -3032,6 +3035,9 @@ components:
         readyPartitions: {type: integer}
         partitions: {type: integer}
         pendingNodes: {type: array, items: {type: string}, description: The nodes that are still building or did not respond.}
+        progress: {type: number, description: "While the responding node builds the index, its finished part, from 0 to 1."}
+        progressPerSecond: &progressPerSecond {type: number, description: The recent rate of `progress`.}
+        remainingSeconds: &remainingSeconds {type: integer, format: int64, description: The remaining time at that rate.}
         warnings: {type: array, items: {type: string}, description: "After a PUT, the cases in which a find in this bucket can miss a row."}
     Task:
       type: object
@@ -3121,6 +3127,9 @@ components:
         lagMillis: {type: integer, format: int64, description: "The age of `complete`; during the first copy, the time since it advanced."}
         stalled: {type: boolean, description: "The lag is five minutes or more, or counts from a time in the future."}
         copied: {type: number, description: The finished fraction of a running copy.}
+        progress: {type: number, description: "The same as `copied`, once its rate is known."}
+        progressPerSecond: *progressPerSecond
+        remainingSeconds: *remainingSeconds
         ranges: {$ref: "#/components/schemas/BackupRanges"}
         problem: {type: string, description: The agent's current problem.}
         damaged: {type: array, items: {type: string}, description: The objects at which a verification failed.}

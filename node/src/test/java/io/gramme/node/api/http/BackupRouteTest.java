@@ -110,6 +110,19 @@ class BackupRouteTest {
     }
 
     @Test
+    void everyNodeEstimatesTheRemainingTimeOfACopy() {
+        enable(0, "/b");
+        assertThat(report(0, "'copied':0.1").has("remainingSeconds")).isFalse();
+        cluster.run(MINUTE);
+        report(0, "'copied':0.2");
+
+        assertThat(ok(2, "GET", BACKUP, "").path("remainingSeconds").asInt()).isBetween(480, 490);
+        assertThat(report(0, "'copied':0.05").has("remainingSeconds"))
+                .as("another copy")
+                .isFalse();
+    }
+
+    @Test
     void aFirstCopyIsStalledOnlyOnceItStopsAdvancing() {
         enable(0, "/b");
         for (int step = 1; step <= 3; step++) {

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -56,6 +57,27 @@ class IndexRouteTest {
         client(cluster, 1).expectRejected(404, "no-such-index", "GET /v1/indexes/users/by-city");
         assertThat(cluster.admin(0).get("/v1/admin/audit").text())
                 .contains("index create users/by-city /city", "index drop users/by-city");
+    }
+
+    @Test
+    void estimatesTheRemainingTimeOfABuild() {
+        SimHttpCluster cluster =
+                SimHttpCluster.start(1, Map.of("replication.n", "1", "node.shards", "1", "repair.throttle", "64KiB/s"));
+        for (int i = 0; i < 480; i++) {
+            client(cluster, 0).expect(204, "PUT /v1/kv/users/k" + i + " {}");
+        }
+        client(cluster, 0).expect(201, "PUT /v1/indexes/users/by-city" + CITY);
+        Supplier<JsonNode> status =
+                () -> cluster.data(0).get("/v1/indexes/users/by-city").json();
+
+        // At 16 keys a second, the build takes 30 s.
+        cluster.run(Duration.ofSeconds(15));
+        assertThat(status.get().path("progress").asDouble()).isBetween(0.35, 0.6);
+        assertThat(status.get().path("remainingSeconds").asInt()).isBetween(10, 25);
+
+        cluster.run(Duration.ofSeconds(30));
+        assertThat(status.get().path("state").asText()).isEqualTo("ready");
+        assertThat(status.get().has("progress")).isFalse();
     }
 
     @Test

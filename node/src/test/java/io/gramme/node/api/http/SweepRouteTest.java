@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The routes that count and clear. */
 class SweepRouteTest {
@@ -53,6 +55,19 @@ class SweepRouteTest {
         assertThat(count("unknown")).isEqualTo("0 keys, 0 items");
         assertThat(cluster.data(0).get("/v1/count/chat").json().path("bytes").asLong())
                 .isBetween(30_000L, 34_000L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET, kv", "POST, clear"})
+    void aStepReportsHowManyOfABucketsKeysPrecedeIt(String method, String route) {
+        for (int i = 0; i < 400; i++) {
+            cluster.data(0).send("PUT", "/v1/kv/many/k" + i, "v");
+        }
+        JsonNode step = cluster.data(0)
+                .send(method, "/v1/" + route + "/many?limit=300", "")
+                .json();
+
+        assertThat(step.path("progress").asDouble()).isBetween(0.6, 0.85);
     }
 
     @Test

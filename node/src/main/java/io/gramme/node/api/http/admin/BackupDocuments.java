@@ -89,6 +89,7 @@ public final class BackupDocuments {
         json.put("stalled", status.isStalled());
         if (report.copied() != BackupReport.NO_COPY) {
             json.put("copied", report.copied());
+            Json.putPace(json, backup.copyProgress());
         }
         ArrayNode ranges = json.putArray("ranges");
         report.knownRanges()

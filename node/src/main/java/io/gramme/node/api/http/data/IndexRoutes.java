@@ -232,6 +232,7 @@ public final class IndexRoutes {
                     .put("overflow", status.hasOverflowed())
                     .put("readyPartitions", status.readyPartitions())
                     .put("partitions", status.partitions());
+            Json.putPace(json, finds.buildProgress(spec));
             Set<String> pending = new TreeSet<>(withoutDefinition);
             pending.addAll(status.pendingNodes());
             pending.forEach(json.putArray("pendingNodes")::add);

@@ -160,7 +160,9 @@ final class ListRoutes {
                         + (selection.items() ? "&items=true" : "")
                         + (mustBeFull ? "&partial=fail" : "");
                 String cursor = putNextLink(exchange, request, flags, page.next());
-                json.put("cursor", cursor).put("next", cursor);
+                json.put("cursor", cursor)
+                        .put("next", cursor)
+                        .put("progress", page.next().fraction());
             }
         });
     }

@@ -178,6 +178,9 @@ public final class SweepRoutes {
             if (next != null) {
                 json.put("next", cursors.encode(request.selection(), next));
             }
+            if (next != null && request.selection() instanceof Selection.OfBucket) {
+                json.put("progress", next.fraction());
+            }
             exchange.setEpoch(step.epoch());
             exchange.json(200, json);
         });

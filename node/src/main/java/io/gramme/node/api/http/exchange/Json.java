@@ -22,6 +22,7 @@ import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.node.ValueNode;
 import io.gramme.common.text.JsonSyntax;
 import io.gramme.common.text.TextDecoding;
+import io.gramme.node.base.background.Pace;
 import io.gramme.ring.Key;
 import java.io.IOException;
 import java.io.Reader;
@@ -297,5 +298,14 @@ public final class Json {
     private static String mediaType(String contentType) {
         int semicolon = contentType.indexOf(';');
         return (semicolon < 0 ? contentType : contentType.substring(0, semicolon)).strip();
+    }
+
+    /** Adds the members that describe the pace of long work, if it is known. */
+    public static void putPace(ObjectNode json, Pace.@Nullable Estimate pace) {
+        if (pace != null) {
+            json.put("progress", pace.fraction())
+                    .put("progressPerSecond", pace.fractionPerSecond())
+                    .put("remainingSeconds", pace.remainingSeconds());
+        }
     }
 }

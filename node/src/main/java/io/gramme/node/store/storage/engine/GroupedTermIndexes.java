@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import io.gramme.node.base.background.Pace;
 import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.KeyNames;
 import io.gramme.node.store.storage.KeySpace;
@@ -13,7 +14,9 @@ import io.gramme.node.store.storage.TermIndex.State;
 import io.gramme.node.store.terms.IndexSpec;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +32,7 @@ final class GroupedTermIndexes implements ShardTermIndexes {
     private final ShardStorage shard;
     private final List<GroupMaintenance> maintenance;
     private final EngineContext context;
+    private final Map<Long, Pace> builds = new HashMap<>();
     private Set<IndexSpec> wanted = Set.of();
 
     GroupedTermIndexes(ShardStorage shard, List<GroupMaintenance> maintenance, EngineContext context) {
@@ -49,8 +53,37 @@ final class GroupedTermIndexes implements ShardTermIndexes {
     @Override
     public void define(Set<IndexSpec> specs) {
         wanted = specs;
+        builds.keySet().retainAll(specs.stream().map(IndexSpec::id).toList());
         if (!shard.isClosed()) {
             shard.ownedGroups().forEach(group -> group.defineIndexes(specs));
+        }
+    }
+
+    @Override
+    public Pace.@Nullable Estimate buildProgress(long indexId) {
+        Pace pace = builds.get(indexId);
+        return pace == null ? null : pace.estimate(nowMillis());
+    }
+
+    private long nowMillis() {
+        return context.ports().meter().clock().monotonicMillis();
+    }
+
+    private void onPartitionFilled(long indexId) {
+        double filled = 0;
+        for (GroupStore group : shard.ownedGroups()) {
+            TermIndex index = group.terms().get(indexId);
+            boolean isFilling = index != null && index.state() == State.FILLING;
+            filled += isFilling
+                    ? (double) Math.max(0, index.fillPartition() - group.number)
+                            / shard.partitions().count()
+                    : 1;
+        }
+        if (filled == shard.ownedGroups().size()) {
+            builds.remove(indexId);
+        } else {
+            builds.computeIfAbsent(indexId, id -> new Pace())
+                    .onProgress(nowMillis(), filled / shard.ownedGroups().size());
         }
     }
 
@@ -181,6 +214,7 @@ final class GroupedTermIndexes implements ShardTermIndexes {
         }
         int next = partition + IndexGroups.COUNT;
         index.onPartitionFilled(next, next >= shard.partitions().count());
+        onPartitionFilled(index.spec().id());
         if (index.state() == State.FILLED) {
             group.terms().requestFlush();
         }
