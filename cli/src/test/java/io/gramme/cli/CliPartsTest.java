@@ -113,9 +113,9 @@ class CliPartsTest {
 
     @Test
     void aProgressLineShowsPercentageRateAndTimeLeft() {
-        assertThat(ProgressBar.formatLine("import", "bytes", 50, 200, 2))
+        assertThat(ProgressBar.formatLine("import", "bytes", 50, 200, 25))
                 .isEqualTo("import  ██████░░░░░░░░░░░░░░░░░░  25%  50/200 bytes  25 bytes/s  ETA 0:06");
-        assertThat(ProgressBar.formatLine("export", "keys", 1000, 0, 4)).isEqualTo("export  1,000 keys  250 keys/s");
+        assertThat(ProgressBar.formatLine("export", "keys", 1000, 0, 250)).isEqualTo("export  1,000 keys  250 keys/s");
     }
 
     @Test

@@ -2,10 +2,13 @@ package io.gramme.cli.api;
 
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.UnexpectedErrors;
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.function.Supplier;
 
-/** Polls until a condition holds. */
+/** Waits for a condition, a task or a time. */
 public final class Await {
     private static final long PAUSE_MILLIS = 100;
 
@@ -28,6 +31,21 @@ public final class Await {
             }
             pause();
             unmet = unmetCondition.get();
+        }
+    }
+
+    /** Waits for a task of another thread, and throws its failure as this thread's. */
+    public static <T> T result(Future<T> task) {
+        try {
+            return task.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw UnexpectedErrors.toFailure(e.getCause() instanceof Exception failure ? failure : e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailure(ExitCodes.ERROR, "interrupted");
         }
     }
 

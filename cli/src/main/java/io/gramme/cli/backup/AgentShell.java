@@ -12,6 +12,7 @@ import io.gramme.backup.format.Repository;
 import io.gramme.cli.command.CliVersion;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.ProgressBar;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * bounds the queue. An unexpected error on any thread ends the agent, because that request's callback would never come.
  */
 final class AgentShell implements AgentPorts {
+    /** About one line a minute during a copy. */
+    private static final int REPORTS_PER_LINE = 6;
+
     private static final long TICK_MILLIS = 100;
     private static final long LAST_REPORT_MILLIS = 2_000;
     private static final int STORE_THREADS = 4;
@@ -63,6 +67,7 @@ final class AgentShell implements AgentPorts {
     private String keyInUse = "";
     private @Nullable String keyProblem;
     private String reportFailure = "";
+    private long pacedReports;
     private long keyCheckMillis;
 
     AgentShell(ClusterLink link, Consumer<String> log) {
@@ -195,20 +200,25 @@ final class AgentShell implements AgentPorts {
     @Override
     public void reportProgress(JsonNode progress) {
         ObjectNode withRelease = progress.deepCopy();
-        report(BackupRoutes.PROGRESS, withRelease.put("release", CliVersion.version()), () -> {});
+        report(BackupRoutes.PROGRESS, withRelease.put("release", CliVersion.version()), status -> {
+            String pace = ProgressBar.formatPace(status);
+            if (!pace.isEmpty() && ++pacedReports % REPORTS_PER_LINE == 1) {
+                log("The copy is " + pace);
+            }
+        });
     }
 
     @Override
     public void reportDamage(JsonNode verification, Runnable onAccepted) {
-        report(BackupRoutes.VERIFICATION, verification, onAccepted);
+        report(BackupRoutes.VERIFICATION, verification, status -> onAccepted.run());
     }
 
-    private void report(String route, JsonNode report, Runnable onAccepted) {
+    private void report(String route, JsonNode report, Consumer<JsonNode> onAccepted) {
         reports.execute(() -> {
             String failure = "";
             try {
-                link.report(route, report);
-                callbacks.add(onAccepted);
+                JsonNode status = link.report(route, report);
+                callbacks.add(() -> onAccepted.accept(status));
             } catch (CommandFailure e) {
                 failure = ClusterLink.describe(e);
                 if (!failure.equals(reportFailure)) {

@@ -11,6 +11,7 @@ import io.gramme.cli.api.PrintableName;
 import io.gramme.cli.cluster.MoveProgress;
 import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
+import io.gramme.cli.output.ProgressBar;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -102,7 +103,8 @@ final class BackupReport {
     }
 
     static String formatCopied(JsonNode report) {
-        return (int) (report.path("copied").asDouble() * 100) + "% done";
+        String pace = ProgressBar.formatPace(report);
+        return pace.isEmpty() ? (int) (report.path("copied").asDouble() * 100) + "% done" : pace;
     }
 
     static List<String> describeRegions(JsonNode report) {

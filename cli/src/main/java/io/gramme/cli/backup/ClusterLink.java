@@ -290,10 +290,11 @@ final class ClusterLink {
         return response;
     }
 
-    /** Sends a report to the node that served the last source document. */
-    void report(String route, JsonNode report) {
-        http.send(Objects.requireNonNull(lastAdminAddress), CliRequest.json("PUT", route, report))
-                .orFail();
+    /** Sends a report to the node that served the last source document, and returns the backup's status. */
+    JsonNode report(String route, JsonNode report) {
+        return http.send(Objects.requireNonNull(lastAdminAddress), CliRequest.json("PUT", route, report))
+                .orFail()
+                .json();
     }
 
     /** A member of the home region, and then a configured endpoint, which may be the only way to reach any member. */

@@ -1,13 +1,11 @@
 package io.gramme.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.gramme.backup.catalog.Catalog;
 import io.gramme.backup.catalog.RestorePoint;
 import io.gramme.backup.format.BackupException;
 import io.gramme.backup.format.Commit;
-import io.gramme.backup.format.KeyId;
 import io.gramme.backup.format.Repository;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.Await;
@@ -22,29 +20,24 @@ import io.gramme.cli.api.OversizedKeys;
 import io.gramme.cli.api.PrintableName;
 import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.api.StrongSupport;
-import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.data.BatchNodes;
 import io.gramme.cli.data.GetCommand;
 import io.gramme.cli.data.IndexDefinition;
 import io.gramme.cli.data.JsonNames;
 import io.gramme.cli.data.Pager;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
-import io.gramme.ring.Key;
-import io.gramme.ring.Partitions;
 import java.io.IOException;
 import java.net.HttpURLConnection;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster into which a backup is restored, or with which it is compared. Its reads need a majority of owners. */
@@ -57,7 +50,7 @@ final class LiveCluster {
     private final NodeHttp http;
     private final AdminClient admin;
     private final JsonNode ring;
-    private final List<Integer> liveMembers;
+    private final BatchNodes batchNodes;
     private volatile long clockOffsetMillis;
     private volatile long maxRecordBytes = 32 << 20;
 
@@ -67,11 +60,7 @@ final class LiveCluster {
         this.admin = AdminClient.of(cli);
         this.ring =
                 http.send(cli.baseUris(), CliRequest.get("/v1/ring")).orFail().json();
-        this.liveMembers = ring.path("members")
-                .valueStream()
-                .filter(member -> member.path("state").asText().equals("alive"))
-                .map(member -> member.path("index").asInt())
-                .toList();
+        this.batchNodes = new BatchNodes(cli, ring, REQUEST_TIMEOUT);
     }
 
     /** The key as it is written in a command. */
@@ -84,35 +73,8 @@ final class LiveCluster {
         return JsonNames.keyOf(operation, String.valueOf(JsonNames.get(operation, "bucket")), operation.has("strong"));
     }
 
-    /** Returns the position of the first live owner of an operation's key among the live members. */
-    int firstOwner(JsonNode operation) {
-        KeyId key = keyOf(operation).toId();
-        JsonNode rows = ring.path("rows");
-        return rows.path(new Partitions(rows.size()).of(Key.of(key.bucket(), key.key())))
-                .valueStream()
-                .mapToInt(owner -> liveMembers.indexOf(owner.asInt()))
-                .filter(position -> position >= 0)
-                .findFirst()
-                .orElse(0);
-    }
-
-    /** Sends a batch, first to the live member at position {@code turn}. May be called by several threads. */
-    CliResponse sendBatch(int turn, ArrayNode operations) {
-        List<URI> members =
-                new ArrayList<>(TargetCluster.liveEndpoints(ring, cli.baseUris().get(0)));
-        Collections.rotate(members, -turn);
-        CliResponse response = http.send(
-                Stream.concat(members.stream(), cli.baseUris().stream())
-                        .distinct()
-                        .toList(),
-                CliRequest.json("POST", "/v1/batch?timeout=" + requestTimeout(), operations));
-        if (response.isSuccess()) {
-            response.storedJson()
-                    .path("results")
-                    .forEach(result ->
-                            http.startTimes().onStatus(result.path("status").asInt()));
-        }
-        return response;
+    BatchNodes batchNodes() {
+        return batchNodes;
     }
 
     private String requestTimeout() {
@@ -285,7 +247,7 @@ final class LiveCluster {
                                     JsonNames.keyOf(entry, bucket, strong),
                                     Json.compact(entry).getBytes(StandardCharsets.UTF_8));
                         }
-                        bar.show(++count, 0);
+                        bar.showAt(++count, pager.progress());
                     }
                 }
             }

@@ -16,6 +16,7 @@ import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.importer.ScratchTable;
 import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
+import io.gramme.cli.output.ProgressBar;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,17 +25,22 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a restore. It downloads and verifies the selection, lists the target, plans, asks, and only then writes:
- * settings and indexes first, then the keys, then quotas, and tokens last.
+ * settings and indexes first, then the keys, then quotas, and tokens last. If no plan could stop a large restore, it
+ * writes the keys while it plans them.
  */
 final class Restore {
     private static final long NOTE_REFRESH_MILLIS = Duration.ofMinutes(1).toMillis();
     private static final long NOTABLE_LAG_MILLIS = 10_000;
+
+    /** A smaller plan takes no noticeable time, so it is shown before the first write. */
+    private static final long MIN_ENTRIES_TO_OVERLAP = 10_000;
 
     private final CliContext cli;
     private final Console console;
@@ -61,6 +67,11 @@ final class Restore {
     private @Nullable CommandFailure notEmpty;
 
     private long noteDueMillis;
+    private long savedEntries;
+    private boolean hasSavedStrongKeys;
+
+    /** The table whose keys are planned during the writing, if they are. */
+    private @Nullable ScratchTable unplanned;
 
     Restore(CliContext cli, RestoreCommand command, Repository repository) throws IOException {
         this.cli = cli;
@@ -158,12 +169,12 @@ final class Restore {
                     cluster.majority(),
                     cluster.maxRecordBytes());
             try (RestorePlan plan = new RestorePlan(rules, console)) {
-                table.drain((key, row) -> {
-                    plan.add(key, row);
-                    if (notEmpty != null && (changesMetadata() || plan.differs())) {
-                        throw notEmpty;
-                    }
-                });
+                if (savedEntries >= MIN_ENTRIES_TO_OVERLAP && acceptsAnyPlan()) {
+                    unplanned = table;
+                    execute(plan, Json.object(), tokens, newFence != 0);
+                    return ExitCodes.OK;
+                }
+                planAll(plan, table);
                 if (notEmpty != null && tokens != null) {
                     console.note("the cluster already has the saved keys, so only the tokens are restored");
                     return command.restoreOnlyTokens(cluster, tokens);
@@ -174,6 +185,27 @@ final class Restore {
                 }
                 return ExitCodes.OK;
             }
+        }
+    }
+
+    /** Whether {@link #confirm} can neither ask nor refuse after a key has changed, and no way back is needed. */
+    private boolean acceptsAnyPlan() {
+        return cli.yes
+                && !command.dryRun
+                && !command.inPlace
+                && notEmpty == null
+                && (!hasSavedStrongKeys || cluster.hasStrongKeys());
+    }
+
+    private void planAll(RestorePlan plan, ScratchTable table) throws IOException {
+        try (ProgressBar bar = new ProgressBar(console, "plan", "keys")) {
+            table.drain((key, row) -> {
+                plan.add(key, row);
+                bar.show(table.drainedRows(), table.estimatedRows());
+                if (notEmpty != null && (changesMetadata() || plan.differs())) {
+                    throw notEmpty;
+                }
+            });
         }
     }
 
@@ -188,6 +220,8 @@ final class Restore {
         download(point, saved.withoutDropped(entry -> {
             buckets.add(KeyName.text(entry.key().bucket()));
             table.put(RestorePlan.SAVED, entry.key(), entry.line());
+            savedEntries++;
+            hasSavedStrongKeys |= entry.key().strong();
         }));
         buckets.removeIf(saved::isDropped);
         if (later != null) {
@@ -388,11 +422,18 @@ final class Restore {
         indexes.execute();
         RestoreWriter.Sender sender = (turn, operations) -> {
             refreshNotes(sinceMillis);
-            return cluster.sendBatch(turn, operations);
+            return cluster.batchNodes().send(turn, operations);
         };
-        try (RestoreWriter writer = new RestoreWriter(sender, cluster::firstOwner, console, plan.changedKeys)) {
+        LongSupplier totalKeys = unplanned == null ? () -> plan.changedKeys : unplanned::estimatedRows;
+        try (RestoreWriter writer = new RestoreWriter(sender, cluster.batchNodes()::firstOwner, console, totalKeys)) {
             plan.writeTo(writer, () -> cluster.estimateMillis() - note.firstRunMillis);
+            if (unplanned != null) {
+                unplanned.drain(plan::add);
+            }
             writer.finish();
+            if (unplanned != null) {
+                report.setAll(confirm(plan));
+            }
             report.set("conflictingKeys", Json.of(writer.conflicts()));
             return new Conflicts(
                     writer.conflictCount() + plan.refusedKeys, writer.oversizedCount() + plan.oversizedKeys);

@@ -13,17 +13,18 @@ import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The writes of a restore, and their counts. Each changed key has a list of batch operations, of which the first is
- * conditional on the listed state and the others add siblings. They are kept in a temporary file.
+ * conditional on the listed state and the others add siblings. They are kept in a temporary file until
+ * the writing begins.
  */
 final class RestorePlan implements Closeable {
     /** The first columns of the {@link ScratchTable} from which a plan is made. */
@@ -57,6 +58,7 @@ final class RestorePlan implements Closeable {
     private final Console console;
     private final Spill changes = new Spill();
     private final Map<RestoreAction, Long> counts = new EnumMap<>(RestoreAction.class);
+    private @Nullable ObjIntConsumer<ArrayNode> sink;
     long expiredKeys;
     long changedKeys;
     long changedStrongKeys;
@@ -119,7 +121,11 @@ final class RestorePlan implements Closeable {
             if (saved.size() == 1 && savedLine.path("document").asBoolean()) {
                 first.put("document", true);
             }
-            changes.add(Json.compact(operations).getBytes(StandardCharsets.UTF_8));
+            if (sink == null) {
+                changes.add(Json.bytes(operations));
+            } else {
+                sink.accept(operations, row.getOrDefault(SAVED, new byte[0]).length);
+            }
             changedKeys++;
             changedStrongKeys += key.strong() ? 1 : 0;
         }
@@ -194,16 +200,21 @@ final class RestorePlan implements Closeable {
         }
     }
 
-    /** @param elapsedMillis the time since the first run began, by which shifted lifetimes begin later */
+    /**
+     * Passes on the changes that are planned, and from now on each further one.
+     *
+     * @param elapsedMillis the time since the first run began, by which shifted lifetimes begin later
+     */
     void writeTo(RestoreWriter writer, LongSupplier elapsedMillis) throws IOException {
-        changes.forEach(fields -> {
-            ArrayNode operations = (ArrayNode) Json.read(fields[0]);
+        ObjIntConsumer<ArrayNode> write = (operations, bytes) -> {
             if (rules.command.shiftTtl) {
                 operations.forEach(
                         operation -> StoredValue.postponeExpiry((ObjectNode) operation, elapsedMillis.getAsLong()));
             }
-            writer.add(operations, fields[0].length);
-        });
+            writer.add(operations, bytes);
+        };
+        changes.forEach(fields -> write.accept((ArrayNode) Json.read(fields[0]), fields[0].length));
+        sink = write;
     }
 
     /** The counts, by their names in the output. */

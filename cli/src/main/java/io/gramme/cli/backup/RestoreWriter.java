@@ -5,41 +5,35 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.DocumentSupport;
+import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.RetryPolicy;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.UnexpectedErrors;
+import io.gramme.cli.data.BatchNodes;
+import io.gramme.cli.data.BulkWriter;
 import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 
 /**
- * Sends the operations of a {@link RestorePlan} in parallel batches, within a bounded amount of memory. A batch has one
+ * Sends the operations of a {@link RestorePlan} through a {@link BulkWriter}. A batch has one
  * operation per key, so a key's other siblings follow only once its conditional write has succeeded. Every operation
  * keeps its request id across retries. Only the command's thread calls the methods.
  */
 final class RestoreWriter implements AutoCloseable {
-    private static final int THREADS = 8;
-    private static final int BATCH_KEYS = 200;
-    private static final int BATCH_BYTES = 1 << 20;
+
     private static final int MAX_REPORTED_CONFLICTS = 100;
 
     /** The statuses that concern one key, and do not stop the restore. */
@@ -49,36 +43,31 @@ final class RestoreWriter implements AutoCloseable {
     @FunctionalInterface
     interface Sender {
         /** @param turn the node to try first: the batch's owner, and the next one for each repetition */
-        CliResponse send(int turn, ArrayNode operations);
+        BatchNodes.Response send(int turn, ArrayNode operations);
     }
 
     /** One key's remaining operations. */
-    private record Change(ArrayNode operations, int bytes) {
+    private record Change(ArrayNode operations) {
         ObjectNode next() {
             return (ObjectNode) operations.get(0);
         }
     }
 
-    private record Running(Future<?> batch, int keys, long bytes) {}
-
     private final Sender sender;
-    private final ToIntFunction<JsonNode> ownerOf;
+    private final ToIntFunction<KeyName> ownerOf;
     private final Console console;
     private final ProgressBar bar;
-    private final long totalKeys;
-    private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-    private final Deque<Running> running = new ArrayDeque<>();
+    private final LongSupplier totalKeys;
+    private final BulkWriter<Change> batches = new BulkWriter<>(BulkWriter.DEFAULT_WRITES_IN_FLIGHT, this::write);
     private final String runId = UUID.randomUUID().toString();
     private final AtomicLong requestIds = new AtomicLong();
     private final AtomicLong conflictCount = new AtomicLong();
     private final AtomicLong oversizedCount = new AtomicLong();
     private final Queue<String> conflicts = new ConcurrentLinkedQueue<>();
-    private final Map<Integer, List<Change>> batchesByOwner = new TreeMap<>();
-    private long unsentBytes;
-    private long finishedKeys;
+    private final AtomicLong finishedKeys = new AtomicLong();
 
-    /** @param ownerOf the node that checks an operation's condition; any other node would have to forward it */
-    RestoreWriter(Sender sender, ToIntFunction<JsonNode> ownerOf, Console console, long totalKeys) {
+    /** @param totalKeys the number of keys to write, or an estimate */
+    RestoreWriter(Sender sender, ToIntFunction<KeyName> ownerOf, Console console, LongSupplier totalKeys) {
         this.sender = sender;
         this.ownerOf = ownerOf;
         this.console = console;
@@ -86,32 +75,15 @@ final class RestoreWriter implements AutoCloseable {
         this.bar = new ProgressBar(console, "restore", "keys");
     }
 
-    /** Adds one key's operations, which have this size as JSON. Blocks while too much is in flight. */
+    /** Adds one key's operations, which have about this size as JSON. Blocks while too much is in flight. */
     void add(ArrayNode operations, int bytes) {
-        if (unsentBytes + bytes > BATCH_BYTES) {
-            submitAll();
-        }
-        while (running.size() >= 2 * THREADS
-                || (!running.isEmpty()
-                        && running.stream().mapToLong(Running::bytes).sum() + bytes > (long) THREADS * BATCH_BYTES)) {
-            awaitOldest();
-        }
-        Change change = new Change(operations, bytes);
-        int owner = ownerOf.applyAsInt(change.next());
-        List<Change> batch = batchesByOwner.computeIfAbsent(owner, unused -> new ArrayList<>());
-        batch.add(change);
-        unsentBytes += change.bytes;
-        if (batch.size() == BATCH_KEYS) {
-            submit(owner, batch);
-        }
+        batches.add(ownerOf.applyAsInt(LiveCluster.keyOf(operations.get(0))), new Change(operations), bytes);
+        bar.show(finishedKeys.get(), totalKeys.getAsLong());
     }
 
     /** Returns once every key is written or has a conflict. */
     void finish() {
-        submitAll();
-        while (!running.isEmpty()) {
-            awaitOldest();
-        }
+        batches.finish();
     }
 
     long conflictCount() {
@@ -128,38 +100,21 @@ final class RestoreWriter implements AutoCloseable {
         return List.copyOf(conflicts);
     }
 
-    private void submitAll() {
-        new TreeMap<>(batchesByOwner).forEach(this::submit);
-    }
-
-    private void submit(int owner, List<Change> batch) {
-        batchesByOwner.remove(owner);
-        int keys = batch.size();
-        long bytes = batch.stream().mapToLong(change -> change.bytes).sum();
-        unsentBytes -= bytes;
-        running.add(new Running(threads.submit(() -> write(owner, batch)), keys, bytes));
-    }
-
-    private void awaitOldest() {
-        Running oldest = running.remove();
+    private void write(int owner, List<Change> changes) {
         try {
-            oldest.batch.get();
-        } catch (ExecutionException e) {
-            CommandFailure cause = UnexpectedErrors.toFailure(e.getCause() instanceof Exception failure ? failure : e);
+            writeInRounds(owner, new ArrayList<>(changes));
+            finishedKeys.addAndGet(changes.size());
+        } catch (RuntimeException e) {
+            CommandFailure cause = UnexpectedErrors.toFailure(e);
             throw new CommandFailure(
                     cause.exitCode(),
                     "the restore is incomplete: " + cause.getMessage(),
                     "resume it with the command that it printed");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailure(ExitCodes.ERROR, "interrupted");
         }
-        finishedKeys += oldest.keys;
-        bar.show(finishedKeys, totalKeys);
     }
 
     /** Each round sends the next operation of every change, and repeats those that fail transiently. */
-    private void write(int owner, List<Change> changes) {
+    private void writeInRounds(int owner, List<Change> changes) {
         while (!changes.isEmpty()) {
             changes.forEach(change -> change.next()
                     .put("idempotencyKey", runId + requestIds.incrementAndGet())
@@ -177,12 +132,13 @@ final class RestoreWriter implements AutoCloseable {
     private CliResponse attempt(int turn, List<Change> pending, boolean isRepeat) {
         ArrayNode operations = Json.array();
         pending.forEach(change -> operations.add(isRepeat ? change.next().put("repeat", true) : change.next()));
-        CliResponse response = sender.send(turn, operations);
+        BatchNodes.Response sent = sender.send(turn, operations);
+        CliResponse response = sent.batch();
         if (!response.isSuccess()) {
             return response;
         }
         Iterator<Change> changes = pending.iterator();
-        for (JsonNode result : response.storedJson().path("results")) {
+        for (JsonNode result : sent.results()) {
             Change change = changes.next();
             if (settle(change, result)) {
                 changes.remove();
@@ -243,7 +199,9 @@ final class RestoreWriter implements AutoCloseable {
         JsonNode current = new RetryPolicy()
                 .outlastingOverload()
                 .send((number, headers) -> sender.send(
-                        ownerOf.applyAsInt(get) + number, Json.array().add(get)))
+                                ownerOf.applyAsInt(LiveCluster.keyOf(get)) + number,
+                                Json.array().add(get))
+                        .batch())
                 .orFail()
                 .storedJson()
                 .at("/results/0");
@@ -258,7 +216,7 @@ final class RestoreWriter implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.shutdownNow();
+        batches.close();
         bar.close();
     }
 }

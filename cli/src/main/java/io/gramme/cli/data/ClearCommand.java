@@ -122,7 +122,7 @@ public final class ClearCommand implements Callable<Integer> {
                 deleted.addAndGet(step.path("deleted").asLong());
                 hasUnconfirmed |= step.has("unconfirmed");
                 cursor = StepSender.nextCursor(step);
-                bar.show(deleted.get(), 0);
+                bar.showAt(deleted.get(), step.path("progress").asDouble());
             } while (cursor != null);
         }
     }

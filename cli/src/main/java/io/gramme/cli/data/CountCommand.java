@@ -55,7 +55,7 @@ public final class CountCommand implements Runnable {
                 items += step.path("items").asLong();
                 bytes += step.path("bytes").asLong();
                 cursor = StepSender.nextCursor(step);
-                bar.show(keys + items, 0);
+                bar.showAt(keys + items, step.path("progress").asDouble());
             } while (cursor != null);
         }
         cli.console()

@@ -244,11 +244,13 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     private void exportScopes(OutputStream out, @Nullable RecordWriter writer, Properties saved) throws IOException {
-        try (ProgressBar bar = new ProgressBar(cli.console(), "export " + bucket, "keys")) {
-            if (!onlyStrong && !saved.containsKey(cursorProperty(Pager.Scope.STRONG))) {
+        if (!onlyStrong && !saved.containsKey(cursorProperty(Pager.Scope.STRONG))) {
+            try (ProgressBar bar = new ProgressBar(cli.console(), "export " + bucket, "keys")) {
                 exportPages(withItems ? Pager.Scope.PLAIN_AND_ITEMS : Pager.Scope.PLAIN, out, writer, saved, bar);
             }
-            if (!noItems) {
+        }
+        if (!noItems) {
+            try (ProgressBar bar = new ProgressBar(cli.console(), "export " + bucket, "strong keys")) {
                 exportPages(Pager.Scope.STRONG, out, writer, saved, bar);
             }
         }
@@ -260,6 +262,7 @@ public final class ExportCommand implements Callable<Integer> {
         boolean isOptional = scope == Pager.Scope.STRONG && !onlyStrong;
         Pager pager = Pager.ofKeys(cli, bucket, prefix, true, isOptional ? Pager.Scope.STRONG_IF_SUPPORTED : scope)
                 .from(saved.getProperty(cursorProperty(scope)), Long.MAX_VALUE);
+        long totalBefore = total();
         while (pager.hasNext()) {
             for (JsonNode key : pager.next()) {
                 ObjectNode line = toLine(key, scope == Pager.Scope.STRONG);
@@ -279,7 +282,7 @@ public final class ExportCommand implements Callable<Integer> {
             }
             out.flush();
             fullCoverage &= pager.isCoverageFull();
-            bar.show(total(), 0);
+            bar.showAt(total() - totalBefore, pager.progress());
             saveCheckpoint(scope, pager.cursor());
         }
     }

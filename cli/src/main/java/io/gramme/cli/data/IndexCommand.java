@@ -29,8 +29,6 @@ import picocli.CommandLine.Parameters;
 public final class IndexCommand {
     static final String ROUTE = "/v1/indexes/";
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-    /** Without a terminal, progress is printed after this many polls. */
-    private static final int POLLS_PER_NOTE = 40;
 
     private final CliContext cli;
 
@@ -95,7 +93,7 @@ public final class IndexCommand {
         long startNanos = System.nanoTime();
         IndexDefinition definition = IndexDefinition.of(status);
         try (ProgressBar bar = new ProgressBar(cli.console(), "building", "partitions")) {
-            for (long polls = 1; !isReady(status); polls++) {
+            while (!isReady(status)) {
                 String progress = "the index is ready in " + formatPartitions(status)
                         + " partitions; nodes that are building or down: " + formatList(status.path("pendingNodes"));
                 Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
@@ -103,14 +101,13 @@ public final class IndexCommand {
                     throw new CommandFailure(
                             ExitCodes.TIMEOUT, progress + "; the build continues", listCommand(bucket));
                 }
-                bar.show(progress);
-                if (!bar.isVisible() && polls % POLLS_PER_NOTE == 0) {
-                    cli.console().note(progress);
-                }
+                String pace = ProgressBar.formatPace(status);
+                bar.show(pace.isEmpty() ? progress : "building: " + pace);
                 Await.pause(POLL_INTERVAL);
                 CliResponse response = cli.send(CliRequest.get(path));
                 if (!response.isRetryable()) {
-                    status.setAll((ObjectNode) requireSuccess(response, bucket).json());
+                    status.retain("warnings").setAll((ObjectNode)
+                            requireSuccess(response, bucket).json());
                 }
                 if (!IndexDefinition.of(status).equals(definition)) {
                     throw new CommandFailure(
@@ -187,7 +184,7 @@ public final class IndexCommand {
         statuses.forEach(status -> table.row(
                 status.path("name").asText(),
                 formatFields(status),
-                formatState(status),
+                formatState(status) + (status.has("progress") ? " (" + ProgressBar.formatPace(status) + ")" : ""),
                 formatPartitions(status),
                 formatList(status.path("pendingNodes"))));
         return table.text();

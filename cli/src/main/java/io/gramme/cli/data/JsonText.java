@@ -1,12 +1,14 @@
 package io.gramme.cli.data;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -35,8 +37,43 @@ public final class JsonText {
         }
     }
 
+    /** Removes whitespace and needless escapes. */
+    public static String compact(String json) {
+        boolean inString = false;
+        for (int i = 0; i < json.length(); i++) {
+            char c = json.charAt(i);
+            inString ^= c == '"';
+            if (c == '\\' || (c <= ' ' && !inString)) {
+                return rewrite(json);
+            }
+        }
+        return json;
+    }
+
+    private static String rewrite(String json) {
+        StringWriter compact = new StringWriter(json.length());
+        try (JsonParser in = FACTORY.createParser(json);
+                JsonGenerator out = FACTORY.createGenerator(compact)) {
+            for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
+                if (token.isNumeric()) {
+                    out.writeNumber(in.getText());
+                } else {
+                    out.copyCurrentEvent(in);
+                }
+            }
+        } catch (IOException invalid) {
+            throw new UncheckedIOException(invalid);
+        }
+        return compact.toString();
+    }
+
     public static boolean isNumber(String text) {
-        return NUMBER.matcher(text).matches();
+        return startsLikeNumber(text) && NUMBER.matcher(text).matches();
+    }
+
+    /** A cheap test that spares most text a regular expression. */
+    public static boolean startsLikeNumber(String text) {
+        return !text.isEmpty() && (text.charAt(0) == '-' || (text.charAt(0) >= '0' && text.charAt(0) <= '9'));
     }
 
     public static String quote(String text) {

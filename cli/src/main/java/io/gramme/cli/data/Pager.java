@@ -55,6 +55,7 @@ public final class Pager {
     private boolean started;
     private boolean fullCoverage = true;
     private long bytes;
+    private double progress;
 
     /** @param field the member of a page that holds its entries */
     public Pager(String field, Source source) {
@@ -130,6 +131,7 @@ public final class Pager {
         String next = page.path(field.equals("keys") ? "cursor" : "next").asText("");
         cursor = next.isEmpty() ? null : next;
         remaining -= page.path(field).size();
+        progress = page.path("progress").asDouble();
         return page.path(field);
     }
 
@@ -157,5 +159,10 @@ public final class Pager {
     /** The size of the pages so far. */
     long bytes() {
         return bytes;
+    }
+
+    /** The part of a bucket's keys that precedes the next page, or 0 if that is unknown. */
+    public double progress() {
+        return progress;
     }
 }

@@ -33,6 +33,7 @@ final class Column {
     private static final Pattern MARKER =
             Pattern.compile("(?i)#?n[/.]?a\\.?|<na>|null|nan|none|nil|missing|unknown|\\\\N|[-–—.?*]{1,3}");
 
+    private static final int MAX_MARKER_CHARS = 7;
     private static final int MAX_WORDS = 5;
 
     /** A value and its line. */
@@ -102,20 +103,25 @@ final class Column {
         }
         Cell cell = new Cell(row.line(), row.cell(this));
         String text = cell.text;
+        boolean isNumber = JsonText.isNumber(text);
+        boolean startsLikeNumber = JsonText.startsLikeNumber(text);
         values++;
         if (isQuotedText(row)) {
             quotedCells++;
-        } else if (JsonText.isNumber(text) || text.equals("true") || text.equals("false")) {
+        } else if (isNumber || text.equals("true") || text.equals("false")) {
             plainCells++;
         }
-        if (firstRounded == null && ROUNDED.matcher(text).matches()) {
+        if (firstRounded == null
+                && startsLikeNumber
+                && text.indexOf('+') > 0
+                && ROUNDED.matcher(text).matches()) {
             firstRounded = cell;
         }
         if (isQuotedText(row)
-                || LEADING_ZERO.matcher(text).matches()
-                || (isKey && HEXADECIMAL.matcher(text).matches())) {
+                || (text.startsWith("0") && LEADING_ZERO.matcher(text).matches())
+                || (isKey && startsLikeNumber && HEXADECIMAL.matcher(text).matches())) {
             codes++;
-        } else if (JsonText.isNumber(text)) {
+        } else if (isNumber) {
             quotedNumbers += row.quoted().get(index) ? 1 : 0;
             observeNumber(cell);
         } else {
@@ -136,9 +142,10 @@ final class Column {
     private void observeText(Cell cell, boolean isKey) {
         String text = cell.text;
         firstText = firstText == null ? cell : firstText;
-        hasDecimalComma = hasDecimalComma || DECIMAL_COMMA.matcher(text).matches();
+        hasDecimalComma = hasDecimalComma
+                || (text.indexOf(',') > 0 && DECIMAL_COMMA.matcher(text).matches());
         booleans += ColumnType.BOOLEAN.toJson(text) == null ? 0 : 1;
-        if (!isKey && MARKER.matcher(text).matches()) {
+        if (!isKey && text.length() <= MAX_MARKER_CHARS && MARKER.matcher(text).matches()) {
             markerCount++;
             markers.add(text);
         }
@@ -275,9 +282,7 @@ final class Column {
                                     ? ", or state its format as in date:d.M.yyyy"
                                     : " or pass another type"));
         }
-        if (type().isAmount()) {
-            requireOneCurrency(row, ColumnType.currencyOf(cell));
-        }
+
         return json;
     }
 
@@ -286,7 +291,10 @@ final class Column {
         return declaredType == null && quotedCells > 0 && quotedCells + plainCells == values && !isQuotedText(row);
     }
 
-    private void requireOneCurrency(TableRow row, String unit) {
+    /** Receives the rows of a column of amounts in order. */
+    void requireOneCurrency(TableRow row) {
+        boolean isAmount = !isNull(row) && type().toJson(row.cell(this)) != null;
+        String unit = isAmount ? ColumnType.currencyOf(row.cell(this)) : "";
         currency = currency.isEmpty() ? unit : currency;
         if (!unit.isEmpty() && !unit.equals(currency)) {
             throw row.failure(

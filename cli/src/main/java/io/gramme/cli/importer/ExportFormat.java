@@ -57,7 +57,9 @@ final class ExportFormat implements ImportFormat {
                 // Concatenated files have a byte-order mark each.
                 String content = line.indexOf(ImportText.BYTE_ORDER_MARK) == 0 ? line.substring(1) : line;
                 if (!content.isBlank()) {
-                    sink.accept(number, parse(content, number, first));
+                    long lineNumber = number;
+                    boolean isFirst = first;
+                    sink.accept(number, content.length(), () -> parse(content, lineNumber, isFirst));
                     first = false;
                 }
                 bounded.startRecord(number + 1);
@@ -76,7 +78,7 @@ final class ExportFormat implements ImportFormat {
         }
     }
 
-    private void onIgnoredField(String field) {
+    private synchronized void onIgnoredField(String field) {
         if (ignoredFields.size() < MAX_REPORTED_FIELDS && ignoredFields.add(field)) {
             console.warn("ignoring the unknown field " + field
                     + (ignoredFields.size() == 1 ? "; to store whole records, pass --key-field FIELD" : ""));

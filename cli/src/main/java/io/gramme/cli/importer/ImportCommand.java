@@ -9,6 +9,8 @@ import io.gramme.cli.api.Sdk;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.ShutdownHook;
+import io.gramme.cli.data.BatchNodes;
+import io.gramme.cli.data.BulkWriter;
 import io.gramme.cli.data.ResumeCheckpoint;
 import io.gramme.cli.output.Json;
 import io.gramme.client.GrammeClient;
@@ -75,8 +77,9 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(
             names = "--outstanding",
             paramLabel = "N",
-            description = "Maximum number of writes in flight (default: 64; at most 1024 are used).")
-    int maxInFlight = 64;
+            description =
+                    "Maximum number of concurrent writes (default: 256; at most 1024). Below 16, none are batched.")
+    int maxInFlight = BulkWriter.DEFAULT_WRITES_IN_FLIGHT;
 
     @Option(
             names = "--w",
@@ -132,7 +135,7 @@ public final class ImportCommand implements Callable<Integer> {
         return new ResumeCheckpoint(
                 cli.console(),
                 "import" + (strong ? "-strong" : "") + (plain ? "-plain" : ""),
-                ResumeCheckpoint.contentHash(input.storedBytes(ImportInput.CHECK)),
+                ResumeCheckpoint.contentHash(input.storedBytes("checksum")),
                 ring.path("cluster").asText(),
                 String.valueOf(bucket),
                 Boolean.toString(skipExisting),
@@ -170,7 +173,7 @@ public final class ImportCommand implements Callable<Integer> {
                 reportStop(writes);
             });
             try (hook) {
-                run.run(plan, writes);
+                run.run(plan, writes, new BatchNodes(cli, ring, ImportRequests.DEFAULT_TIMEOUT));
             } catch (CommandFailure failure) {
                 if (writes.written.get() > 0) {
                     reportStop(writes);

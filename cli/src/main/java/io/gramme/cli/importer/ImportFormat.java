@@ -1,20 +1,25 @@
 package io.gramme.cli.importer;
 
 import java.io.IOException;
+import java.util.function.Supplier;
 
-/** Parses an input into the keys and values to store. Every pass yields the same records in the same order. */
+/** Splits an input into the records to store. Every pass yields the same records in the same order. */
 interface ImportFormat {
     /** Receives the records of one pass. */
     interface Sink {
-        /** @param lineNumber the line at which the record starts */
-        void accept(long lineNumber, ImportLine record) throws IOException;
+        /**
+         * @param lineNumber the line at which the record starts
+         * @param chars about the length of its text
+         * @param conversion may run later on any thread, and fails if the record is invalid
+         */
+        void accept(long lineNumber, long chars, Supplier<ImportLine> conversion) throws IOException;
     }
 
     /**
      * Reads the whole input.
      *
      * @param label the label of the progress bar
-     * @throws io.gramme.cli.command.CommandFailure at the first invalid record
+     * @throws io.gramme.cli.command.CommandFailure at the first text that is no record
      */
     void read(String label, Sink sink) throws IOException;
 }

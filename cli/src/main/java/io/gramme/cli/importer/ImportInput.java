@@ -23,7 +23,7 @@ import java.util.Locale;
  * gzip is decompressed in every pass.
  */
 final class ImportInput implements Closeable {
-    /** The label of the progress bar of every pass before the one that writes. */
+    /** The label of the pass that checks the records. */
     static final String CHECK = "check";
 
     private final FileChannel channel;

@@ -43,7 +43,7 @@ final class ImportPlan implements Closeable {
 
     /** Reads the whole input, and fails at the first invalid record. Must precede {@link #forEach}. */
     void check(Consumer<ImportLine> onRecord) throws IOException {
-        format.read(ImportInput.CHECK, (lineNumber, record) -> {
+        ParallelConversion.read(format, ImportInput.CHECK, (lineNumber, record) -> {
             recordCount++;
             duplicates.add(record.name());
             observeSortKey(record.name().sort());
@@ -81,7 +81,7 @@ final class ImportPlan implements Closeable {
     /** Reads the input again, and passes on the last record of each key. May be called once. */
     void forEach(String label, Consumer<Entry> sink) throws IOException {
         InputStream superseded = duplicates.find();
-        format.read(label, (lineNumber, record) -> {
+        ParallelConversion.read(format, label, (lineNumber, record) -> {
             position++;
             if (superseded.read() <= 0) {
                 sink.accept(new Entry(position, lineNumber, record));

@@ -29,11 +29,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the requests of an import to the live nodes in turn, and fewer at a time to an overloaded one. Its methods
+ * Sends the single requests of an import to the live nodes in turn, and fewer at a time to an overloaded one. Its methods
  * block, and several threads may send.
  */
 final class ImportRequests {
@@ -49,7 +48,7 @@ final class ImportRequests {
     private static final Set<Integer> UNFIT_VALUE_STATUSES = Set.of(413, 414, 415, 431);
 
     /** The default timeout of one request. */
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+    static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
     private final GrammeClient client;
     private final Duration timeout;
@@ -120,28 +119,24 @@ final class ImportRequests {
     }
 
     /**
-     * A write that has been started.
+     * Returns a success, a 412 or a 428. After a 412, a read settles an unknown outcome.
      *
-     * @param storedAtOnce whether the first attempt succeeded, so that no thread has to wait for the result
-     * @param result blocks, and returns a success, a 412 or a 428; after a 412, a read settles an unknown outcome
+     * @param isRepeat whether a batch may have applied the write
      */
-    record Write(CompletableFuture<Boolean> storedAtOnce, Supplier<CliResponse> result) {}
-
-    /**
-     * Blocks only while the node's window is full. The attempts for a strong key, whose headers come from its rules,
-     * wait for the result's caller.
-     */
-    Write write(KeyName name, String requestId, CliRequest request) {
-        RetryPolicy policy = new RetryPolicy(
-                        name.strong()
-                                ? RetryRules.forStrongChange(requestId, System.currentTimeMillis())
-                                : RetryRules.forPatch())
-                .outlastingOverload();
+    CliResponse write(KeyName name, String requestId, CliRequest request, boolean isRepeat) {
+        RetryRules rules = name.strong()
+                ? RetryRules.forStrongChange(requestId, System.currentTimeMillis())
+                : RetryRules.forPatch();
+        if (isRepeat) {
+            rules.onResponseLost();
+        }
         Attempts attempts = new Attempts(request.withHeaders(Map.of("Idempotency-Key", requestId)));
         Wording wording = new Wording("the write", "not written", "run the same command again", name.strong());
-        return new Write(
-                name.strong() ? CompletableFuture.completedFuture(false) : attempts.sendFirst(),
-                () -> requireSettled(name, policy.sendChange(attempts, ImportRequests::isFailedCondition, wording)));
+        return requireSettled(
+                name,
+                new RetryPolicy(rules)
+                        .outlastingOverload()
+                        .sendChange(attempts, ImportRequests::isFailedCondition, wording));
     }
 
     private static CliResponse requireSettled(KeyName name, CliResponse response) {
@@ -188,17 +183,9 @@ final class ImportRequests {
     private final class Attempts implements RetryPolicy.Attempt {
         private final int first = chooseNode();
         private final CliRequest request;
-        private @Nullable CompletableFuture<RawAnswer> sentEarly;
 
         Attempts(CliRequest request) {
             this.request = token == null ? request : request.withHeaders(Map.of("Authorization", "Bearer " + token));
-        }
-
-        /** Sends the first attempt ahead of {@link #send}, and reports whether it succeeds. */
-        CompletableFuture<Boolean> sendFirst() {
-            sentEarly = exchange(0, Map.of());
-            return sentEarly.handle(
-                    (response, failure) -> failure == null && response.status() < HTTP_MULTIPLE_CHOICES);
         }
 
         private URI node(int number) {
@@ -232,10 +219,9 @@ final class ImportRequests {
 
         @Override
         public CliResponse send(int number, Map<String, String> headers) {
-            CompletableFuture<RawAnswer> response = sentEarly == null ? exchange(number, headers) : sentEarly;
-            sentEarly = null;
+
             try {
-                return CliResponse.of(node(number), response.join());
+                return CliResponse.of(node(number), exchange(number, headers).join());
             } catch (CompletionException e) {
                 boolean isUnsent = e.getCause() instanceof GrammeException failure && failure.outcome() == Outcome.NONE;
                 throw new CommandFailure(

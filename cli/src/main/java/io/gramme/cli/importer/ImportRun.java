@@ -1,32 +1,44 @@
 package io.gramme.cli.importer;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.data.BatchNodes;
+import io.gramme.cli.data.BulkWriter;
 import io.gramme.cli.data.ResumeCheckpoint;
+import io.gramme.cli.importer.ImportWrites.Batched;
+import io.gramme.cli.importer.ImportWrites.Line;
 import io.gramme.cli.output.Console;
+import io.gramme.cli.output.Json;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the records of a plan, with bounds on the records and bytes in flight. A {@link RejectedRecord} is reported
  * and passed over. Any other failure ends the import, which can later resume after the last contiguous stored record.
+ *
+ * <p>Most records create a new key, which a batch does in one attempt. Whatever it leaves unsettled continues with
+ * single requests, which alone retry, compare and report failures.
  */
 final class ImportRun {
     private static final long CHECKPOINT_RECORDS = 500;
+    private static final long CHECKPOINT_NANOS = 250_000_000;
+    private static final int OPERATION_BYTES = 200;
     private static final int MAX_BYTES_IN_FLIGHT = 16 << 20;
 
     private final ResumeCheckpoint checkpoint;
@@ -52,6 +64,7 @@ final class ImportRun {
     private final AtomicReference<@Nullable CommandFailure> firstRejection = new AtomicReference<>();
     private final AtomicLong rejected = new AtomicLong();
     private long started;
+    private long checkpointDueNanos = System.nanoTime();
     private volatile boolean storedImplicitItems;
 
     ImportRun(ResumeCheckpoint checkpoint, int maxInFlight, Console console) {
@@ -99,12 +112,26 @@ final class ImportRun {
         return id;
     }
 
-    void run(ImportPlan plan, ImportWrites writes) throws IOException {
+    void run(ImportPlan plan, ImportWrites writes, BatchNodes nodes) throws IOException {
+        boolean hasBatches = nodes.knowsOwners() && maxInFlight >= BulkWriter.WRITES_PER_BATCH;
+        BulkWriter<Line> batches = new BulkWriter<>(
+                Math.max(maxInFlight, BulkWriter.WRITES_PER_BATCH),
+                (owner, lines) -> sendBatch(nodes, owner, lines, writes));
         try {
-            plan.forEach("import", entry -> send(entry, writes));
+            plan.forEach("import", entry -> {
+                Line line = begin(entry, writes);
+                if (line != null && hasBatches && line.fitsBatch()) {
+                    batches.add(nodes.firstOwner(entry.content().name()), line, OPERATION_BYTES + line.bytes());
+                } else if (line != null) {
+                    sendAlone(line, Batched.NOTHING);
+                }
+            });
         } catch (CommandFailure failure) {
             firstFailure.compareAndSet(null, failure);
         } finally {
+            try (batches) {
+                batches.finish();
+            }
             // Every write ends, because its attempts and their timeouts are bounded.
             recordPermits.acquireUninterruptibly(maxInFlight);
             threads.shutdown();
@@ -149,50 +176,68 @@ final class ImportRun {
         }
     }
 
-    private void send(ImportPlan.Entry entry, ImportWrites writes) {
+    /** Returns {@code null} if an earlier run has imported the record. */
+    private @Nullable Line begin(ImportPlan.Entry entry, ImportWrites writes) {
         if (entry.number() <= resumedRecords) {
             importedEarlier++;
-            return;
+            return null;
         }
-        int bytes = (int) Math.min(
-                MAX_BYTES_IN_FLIGHT,
-                entry.content().values().stream()
-                        .mapToLong(value -> value.bytes().length)
-                        .sum());
-        try {
-            bytePermits.acquire(bytes);
-            recordPermits.acquire();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailure(ExitCodes.ERROR, "interrupted", "run the same command again to resume");
-        }
-        try {
-            throwFirstFailure();
-            completed.onStarted(entry.number(), entry.lineNumber());
-            Supplier<CompletableFuture<Void>> write = writes.prepare(entry, threads);
-            CompletableFuture.completedFuture(write).thenCompose(Supplier::get).whenComplete((stored, failure) -> {
-                try {
-                    if (failure == null) {
-                        onStored(entry);
-                    } else {
-                        onFailure(
-                                entry,
-                                failure instanceof CompletionException && failure.getCause() != null
-                                        ? failure.getCause()
-                                        : failure);
-                    }
-                } finally {
-                    bytePermits.release(bytes);
-                    recordPermits.release();
-                }
-            });
-        } catch (RuntimeException notSent) {
-            recordPermits.release();
-            throw notSent;
-        }
-        if (++started % CHECKPOINT_RECORDS == 0) {
+        throwFirstFailure();
+        if (++started % CHECKPOINT_RECORDS == 0 && System.nanoTime() - checkpointDueNanos >= 0) {
+            checkpointDueNanos = System.nanoTime() + CHECKPOINT_NANOS;
             saveCheckpoint();
         }
+        completed.onStarted(entry.number(), entry.lineNumber());
+        return writes.prepare(entry);
+    }
+
+    private void sendBatch(BatchNodes nodes, int owner, List<Line> lines, ImportWrites writes) {
+        if (firstFailure.get() != null) {
+            return;
+        }
+        ArrayNode operations = Json.array();
+        lines.forEach(line -> operations.add(line.toOperation()));
+        JsonNode results = Json.array();
+        boolean isRefused;
+        try {
+            BatchNodes.Response response = nodes.send(owner, operations);
+            results = response.results();
+            isRefused = response.batch().isBusy() || response.batch().status() / 100 == 4;
+        } catch (CommandFailure noResponse) {
+            isRefused = noResponse instanceof NodeHttp.NoNodeReachable;
+        }
+        for (int i = 0; i < lines.size(); i++) {
+            int status = results.path(i).path("status").asInt();
+            if (status == HttpURLConnection.HTTP_NO_CONTENT) {
+                writes.written.incrementAndGet();
+                onStored(lines.get(i).entry);
+            } else if (status == ImportRequests.HTTP_PRECONDITION_FAILED) {
+                sendAlone(lines.get(i), Batched.KEY_EXISTS);
+            } else {
+                String outcome = results.path(i).at("/problem/outcome").asText(status / 100 == 4 ? "none" : "");
+                sendAlone(lines.get(i), isRefused || outcome.equals("none") ? Batched.NOTHING : Batched.UNKNOWN);
+            }
+        }
+    }
+
+    /** Blocks while too many single requests are in flight, which also holds back the batches. */
+    private void sendAlone(Line line, Batched batched) {
+        int bytes = Math.min(MAX_BYTES_IN_FLIGHT, line.bytes());
+        bytePermits.acquireUninterruptibly(bytes);
+        recordPermits.acquireUninterruptibly();
+        threads.execute(() -> {
+            try {
+                if (firstFailure.get() == null) {
+                    line.store(batched);
+                    onStored(line.entry);
+                }
+            } catch (RuntimeException | Error failure) {
+                onFailure(line.entry, failure);
+            } finally {
+                bytePermits.release(bytes);
+                recordPermits.release();
+            }
+        });
     }
 
     private void onStored(ImportPlan.Entry entry) {

@@ -102,7 +102,7 @@ record ImportText(ImportInput input, Charset charset) {
     }
 
     private boolean isValid() throws IOException {
-        try (Reader in = new InputStreamReader(input.stream(ImportInput.CHECK), charset.newDecoder())) {
+        try (Reader in = new InputStreamReader(input.stream("check encoding"), charset.newDecoder())) {
             in.skip(checkedChars());
             return true;
         } catch (CharacterCodingException invalid) {
@@ -123,7 +123,7 @@ record ImportText(ImportInput input, Charset charset) {
                 .onMalformedInput(CodingErrorAction.REPLACE)
                 .onUnmappableCharacter(CodingErrorAction.REPLACE)
                 .replaceWith(String.valueOf(UNDECODABLE));
-        try (Reader in = new BufferedReader(new InputStreamReader(input.stream(ImportInput.CHECK), decoder))) {
+        try (Reader in = new BufferedReader(new InputStreamReader(input.stream("check encoding"), decoder))) {
             StringBuilder recent = new StringBuilder();
             long line = 1;
             long remaining = checkedChars();

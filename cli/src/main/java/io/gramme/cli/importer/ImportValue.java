@@ -1,12 +1,14 @@
 package io.gramme.cli.importer;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.output.Json;
 import io.gramme.client.transport.StoredJson;
 import io.gramme.common.text.TextDecoding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
@@ -118,6 +120,24 @@ record ImportValue(
             return Json.read(json).equals(Json.read(otherJson));
         } catch (IOException notJson) {
             return false;
+        }
+    }
+
+    /** The TTL of a write that begins now, or {@code null} if the value has none. */
+    @Nullable
+    String remainingTtl() {
+        return expires == null
+                ? ttl
+                : Math.max(1, Duration.between(Instant.now(), expires).toMillis()) + "ms";
+    }
+
+    /** Adds the value to a batch's put. */
+    void addTo(ObjectNode put) {
+        put.put("base64", bytes).put("contentType", contentType == null ? "" : contentType);
+        metadata.forEach((name, text) -> put.withObjectProperty("metadata").put(name, text));
+        String remaining = remainingTtl();
+        if (remaining != null) {
+            put.put("ttl", remaining);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.gramme.cli.importer;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
@@ -9,10 +10,10 @@ import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.data.GetCommand;
+import io.gramme.cli.data.JsonNames;
 import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,13 +24,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +41,9 @@ final class ImportWrites {
     private static final String CONTEXT = "Gramme-Context";
     private static final Map<String, String> IF_ABSENT = Map.of("If-None-Match", "*");
     private static final int MAX_WARNED_BUCKETS = 100;
+
+    /** A batch saves nothing on a larger value, and Base64 enlarges it. */
+    private static final int MAX_BATCHED_BYTES = 64 << 10;
 
     /**
      * The options that affect writes.
@@ -86,6 +87,56 @@ final class ImportWrites {
         }
     }
 
+    /** What a batch has achieved for a line. */
+    enum Batched {
+        NOTHING,
+        /** The batch may have stored the value, or may still do so. */
+        UNKNOWN,
+        KEY_EXISTS
+    }
+
+    /** The unexpired values of a line. */
+    final class Line {
+        final ImportPlan.Entry entry;
+        private final List<ValueWithId> values;
+        private final Target target;
+
+        private Line(ImportPlan.Entry entry) {
+            List<ValueWithId> unexpired = unexpired(entry);
+            this.entry = entry;
+            this.target = unexpired.isEmpty() ? Target.SIBLINGS : targetOf(entry.content());
+            this.values = target == Target.LAST_WRITER ? newest(unexpired) : unexpired;
+        }
+
+        int bytes() {
+            return values.stream()
+                    .mapToInt(value -> value.value().bytes().length)
+                    .sum();
+        }
+
+        /** Whether one operation of a batch can store the line, provided that its key is new. */
+        boolean fitsBatch() {
+            return values.size() == 1 && !entry.content().name().strong() && bytes() <= MAX_BATCHED_BYTES;
+        }
+
+        ObjectNode toOperation() {
+            ObjectNode put = Json.object()
+                    .put("op", "put")
+                    .put("ifNoneMatch", "*")
+                    .put("idempotencyKey", values.get(0).id());
+            JsonNames.put(put, entry.content().name());
+            values.get(0).value().addTo(put);
+            return settings.w() == null ? put : put.put("w", settings.w());
+        }
+
+        /** Imports the line with single requests. Blocks, and fails with a {@link CommandFailure}. */
+        void store(Batched batched) {
+            if (!values.isEmpty()) {
+                ImportWrites.this.store(entry.content().name(), target, values, batched);
+            }
+        }
+    }
+
     private final ImportRequests requests;
     private final Settings settings;
     private final Console console;
@@ -109,18 +160,8 @@ final class ImportWrites {
         this.console = console;
     }
 
-    /**
-     * Returns the work that imports one line, which fails with a {@link CommandFailure}. A new key with one value needs
-     * none of the threads.
-     */
-    Supplier<CompletableFuture<Void>> prepare(ImportPlan.Entry entry, Executor threads) {
-        KeyName name = entry.content().name();
-        List<ValueWithId> values = unexpired(entry);
-        if (values.isEmpty()) {
-            return () -> CompletableFuture.completedFuture(null);
-        }
-        Target target = targetOf(entry.content());
-        return () -> store(name, target, target == Target.LAST_WRITER ? newest(values) : values, threads);
+    Line prepare(ImportPlan.Entry entry) {
+        return new Line(entry);
     }
 
     private List<ValueWithId> unexpired(ImportPlan.Entry entry) {
@@ -180,7 +221,7 @@ final class ImportWrites {
         return List.of(siblings.stream().reduce(newer).orElseThrow());
     }
 
-    private CompletableFuture<Void> store(KeyName name, Target target, List<ValueWithId> values, Executor threads) {
+    private void store(KeyName name, Target target, List<ValueWithId> values, Batched batched) {
         if (target == Target.DOCUMENT && values.size() > 1) {
             throw new RejectedRecord(
                     ExitCodes.CONFLICT,
@@ -188,19 +229,9 @@ final class ImportWrites {
                             + " holds one document",
                     "keep one of them, or " + ImportRequests.NEW_BUCKET_ADVICE);
         }
-        ImportRequests.Write write = startPut(name, values.get(0), IF_ABSENT, false);
-        return write.storedAtOnce().thenCompose(isStored -> {
-            if (isStored && values.size() == 1) {
-                written.incrementAndGet();
-                return CompletableFuture.completedFuture(null);
-            }
-            return CompletableFuture.runAsync(
-                    () -> storeRest(name, target, values, finishPut(write, name, values.get(0), IF_ABSENT)), threads);
-        });
-    }
-
-    private void storeRest(KeyName name, Target target, List<ValueWithId> values, CliResponse first) {
-        if (first.status() != ImportRequests.HTTP_PRECONDITION_FAILED) {
+        CliResponse first =
+                batched == Batched.KEY_EXISTS ? null : put(name, values.get(0), IF_ABSENT, batched == Batched.UNKNOWN);
+        if (first != null && first.status() != ImportRequests.HTTP_PRECONDITION_FAILED) {
             requireStored(first);
             completeNewKey(name, values, first.header(CONTEXT));
         } else if (settings.skipExisting()) {
@@ -305,41 +336,40 @@ final class ImportWrites {
     }
 
     private CliResponse put(KeyName name, ValueWithId value, Map<String, String> conditions) {
-        return finishPut(startPut(name, value, conditions, false), name, value, conditions);
+        return put(name, value, conditions, false);
     }
 
-    private ImportRequests.Write startPut(
-            KeyName name, ValueWithId valueWithId, Map<String, String> conditions, boolean oversize) {
+    private CliResponse send(
+            KeyName name, ValueWithId valueWithId, Map<String, String> conditions, boolean oversize, boolean isRepeat) {
         ImportValue value = valueWithId.value();
         Map<String, String> headers = new LinkedHashMap<>(conditions);
         if (value.contentType() != null) {
             headers.put("Content-Type", value.contentType());
         }
         value.metadata().forEach((field, text) -> headers.put("Gramme-Meta-" + field, text));
-        String ttl = value.expires() == null
-                ? value.ttl()
-                : Math.max(1, Duration.between(Instant.now(), value.expires()).toMillis()) + "ms";
+
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("w", name.strong() ? null : settings.w())
-                .add("ttl", ttl)
+                .add("ttl", value.remainingTtl())
                 .add("oversize", oversize ? "true" : null)
                 .add("timeout", requests.timeoutParameter());
         return requests.write(
-                name, valueWithId.id(), new CliRequest("PUT", name.valuePath() + query, headers, value.bytes()));
+                name,
+                valueWithId.id(),
+                new CliRequest("PUT", name.valuePath() + query, headers, value.bytes()),
+                isRepeat);
     }
 
-    private CliResponse finishPut(
-            ImportRequests.Write write, KeyName name, ValueWithId valueWithId, Map<String, String> conditions) {
+    private CliResponse put(KeyName name, ValueWithId valueWithId, Map<String, String> conditions, boolean isRepeat) {
         CliResponse response;
         try {
-            response = write.result().get();
+            response = send(name, valueWithId, conditions, false, isRepeat);
         } catch (RejectedRecord rejection) {
             if (!valueWithId.isMerged() || rejection.overflowsIndex) {
                 throw rejection;
             }
             try {
-                response =
-                        startPut(name, valueWithId, conditions, true).result().get();
+                response = send(name, valueWithId, conditions, true, isRepeat);
             } catch (CommandFailure failure) {
                 // Older clusters refuse an oversize put, so the first rejection names the cause.
                 throw failure.isTransient() ? failure : rejection;

@@ -34,6 +34,10 @@ public final class ScratchTable implements Closeable {
     private final long seed = ThreadLocalRandom.current().nextLong();
     private final List<Spill> parts = Stream.generate(Spill::new).limit(PARTS).toList();
 
+    private long lines;
+    private long drainedRows;
+    private long estimatedRows;
+
     public ScratchTable() {
         this(MEMORY_BYTES, line -> {});
     }
@@ -50,6 +54,7 @@ public final class ScratchTable implements Closeable {
         byte[] kind = {(byte) column, (byte) (key.strong() ? 1 : 0)};
         long hash = hash(hash(hash(seed + kind[1], key.bucket()), key.key()), sort);
         parts.get(Math.floorMod(hash, PARTS)).add(key.bucket(), key.key(), sort, kind, line);
+        lines++;
     }
 
     private static long hash(long start, byte[] bytes) {
@@ -63,13 +68,27 @@ public final class ScratchTable implements Closeable {
 
     /** Passes on every row once, in no particular order, and frees its disk space. Can be called only once. */
     public void drain(Reader reader) throws IOException {
-        for (Spill part : parts) {
+        estimatedRows = lines;
+        for (int i = 0; i < PARTS; i++) {
             try (Reduction reduction = new Reduction();
-                    part) {
+                    Spill part = parts.get(i)) {
                 part.forEach(reduction::add);
-                reduction.drain(reader);
+                reduction.drain((key, row) -> {
+                    drainedRows++;
+                    reader.accept(key, row);
+                });
             }
+            estimatedRows = drainedRows * PARTS / (i + 1);
         }
+    }
+
+    public long drainedRows() {
+        return drainedRows;
+    }
+
+    /** During {@link #drain}, the number of all rows, extrapolated from the parts that are done. */
+    public long estimatedRows() {
+        return estimatedRows;
     }
 
     /** The rows of one part. Whenever they exceed the budget, they move on to a table of their own. */

@@ -53,23 +53,30 @@ final class TableFormat implements ImportFormat {
                             + " if the file has none, or confirm with --header-line " + layout.line());
         }
         TableAnalysis analysis = new TableAnalysis(layout, table.columns);
-        table.readRows(ImportInput.CHECK, (number, row) -> analysis.observe(row));
+        table.readRows("infer types", (number, row) -> analysis.observe(row));
         analysis.finish(console);
         return table;
     }
 
     @Override
     public void read(String label, Sink sink) throws IOException {
+        List<Column> amounts = columns.all().stream()
+                .filter(column -> column.type().isAmount())
+                .toList();
         readRows(label, (number, row) -> {
-            RecordKeys.requireStorable(
-                    columns.all().stream().mapToLong(row::escapedLength).sum(), row::failure);
-            StringJoiner json = new StringJoiner(",", "{", "}");
-            columns.all().forEach(column -> json.add(column.toMember(row)));
-            List<String> names = columns.names().stream()
-                    .map(column -> column.toKeyPart(row))
-                    .toList();
-            sink.accept(row.line(), keys.toLine(number, names, json.toString(), row::failure));
+            amounts.forEach(column -> column.requireOneCurrency(row));
+            sink.accept(row.line(), row.chars(), () -> toLine(number, row));
         });
+    }
+
+    private ImportLine toLine(long number, TableRow row) {
+        RecordKeys.requireStorable(
+                columns.all().stream().mapToLong(row::escapedLength).sum(), row::failure);
+        StringJoiner json = new StringJoiner(",", "{", "}");
+        columns.all().forEach(column -> json.add(column.toMember(row)));
+        List<String> names =
+                columns.names().stream().map(column -> column.toKeyPart(row)).toList();
+        return keys.toLine(number, names, json.toString(), row::failure);
     }
 
     /** Reads the rows below the header that are neither empty nor skipped. */

@@ -26,6 +26,15 @@ record TableRow(long line, List<String> cells, BitSet quoted) {
         return length;
     }
 
+    /** The length of the cells, and a little for the objects of each. */
+    long chars() {
+        long chars = 0;
+        for (String cell : cells) {
+            chars += 16 + cell.length();
+        }
+        return chars;
+    }
+
     String firstValue() {
         return cells.stream().filter(cell -> !cell.isEmpty()).findFirst().orElse("");
     }

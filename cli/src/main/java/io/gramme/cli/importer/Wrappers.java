@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The objects in which the exports of other databases state a value's type. Removing them never converts a number. */
 enum Wrappers {
-    mongodb("\\{\"\\$(oid|date|uuid|binary|number[A-Za-z]+)\":"),
-    dynamodb("^(\\{\"Item\":)?\\{\"[^\"]*\":\\{\"[SNB]\":\"");
+    mongodb("\\{\\s*\"\\$(oid|date|uuid|binary|number[A-Za-z]+)\"\\s*:"),
+    dynamodb("^(\\{\\s*\"Item\"\\s*:\\s*)?\\{\\s*\"[^\"]*\"\\s*:\\s*\\{\\s*\"[SNB]\"\\s*:\\s*\"");
 
     /** The form of JavaScript's dates. Its fixed width keeps the times in order. */
     private static final DateTimeFormatter MILLISECONDS =
@@ -31,9 +31,9 @@ enum Wrappers {
         this.sign = Pattern.compile(sign);
     }
 
-    /** The wrappers that a compact record seems to have. */
+    /** The wrappers that a record seems to have. */
     static @Nullable Wrappers detect(String record) {
-        return record.contains("{\"$") && mongodb.sign.matcher(record).find()
+        return record.indexOf('$') >= 0 && mongodb.sign.matcher(record).find()
                 ? mongodb
                 : dynamodb.sign.matcher(record).lookingAt() ? dynamodb : null;
     }

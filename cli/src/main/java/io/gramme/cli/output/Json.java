@@ -70,6 +70,15 @@ public final class Json {
         }
     }
 
+    /** Formats a document on one line, in UTF-8. */
+    public static byte[] bytes(JsonNode json) {
+        try {
+            return MAPPER.writeValueAsBytes(json);
+        } catch (JsonProcessingException impossible) {
+            throw new IllegalStateException("cannot serialize a JSON tree", impossible);
+        }
+    }
+
     /** Formats a document with indentation. */
     public static String pretty(JsonNode json) {
         try {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.gramme.cli.FakeNode;
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.data.BatchNodes;
 import io.gramme.cli.output.Json;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
@@ -67,9 +68,9 @@ class RestoreRoutingIT {
         PrintStream discarded = new PrintStream(OutputStream.nullOutputStream());
         CliContext cli = new CliContext(discarded, discarded);
         cli.endpoints.add(nodes.get(0).node.address());
-        LiveCluster cluster = new LiveCluster(cli);
+        BatchNodes members = new LiveCluster(cli).batchNodes();
         try (RestoreWriter writer =
-                new RestoreWriter(cluster::sendBatch, cluster::firstOwner, cli.console(), partitions.length)) {
+                new RestoreWriter(members::send, members::firstOwner, cli.console(), () -> partitions.length)) {
             for (int partition : partitions) {
                 writer.add(
                         (ArrayNode) Json.read("[{\"op\":\"put\",\"bucket\":\"b\",\"key\":\"%s\",\"text\":\"v\"}]"

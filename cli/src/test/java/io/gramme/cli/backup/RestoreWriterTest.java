@@ -9,6 +9,7 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.data.BatchNodes;
 import io.gramme.cli.output.Json;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -42,11 +43,12 @@ class RestoreWriterTest {
             }
             String body = "{'results':[{'status':" + status + ",'problem':{'type':'x/" + problem
                     + "'},'siblings':[{'text':'" + storedText + "'}]}]}";
-            return new CliResponse(URI.create("http://127.0.0.1"), 200, Map.of("Retry-After", "0"), json(body));
+            return BatchNodes.Response.of(
+                    new CliResponse(URI.create("http://127.0.0.1"), 200, Map.of("Retry-After", "0"), json(body)));
         };
         PrintStream discarded = new PrintStream(OutputStream.nullOutputStream());
         try (RestoreWriter writer =
-                new RestoreWriter(node, operation -> 0, new CliContext(discarded, discarded).console(), 1)) {
+                new RestoreWriter(node, operation -> 0, new CliContext(discarded, discarded).console(), () -> 1)) {
             writer.add((ArrayNode) Json.read(json(operationsOfKey)), 1);
             writer.finish();
             return writer.conflicts();
