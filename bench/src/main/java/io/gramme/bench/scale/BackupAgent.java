@@ -26,8 +26,8 @@ import java.util.stream.Stream;
  */
 final class BackupAgent implements AutoCloseable {
     private static final String STATUS = "/v1/admin/backup";
-    private static final Duration TIMEOUT = Duration.ofMinutes(30);
-    private static final int POLL_MILLIS = 100;
+    private static final Duration TIMEOUT = Duration.ofHours(2);
+    private static final int POLL_MILLIS = 250;
 
     final CliRunner cli;
     private final MeasuredCluster cluster;
@@ -39,10 +39,7 @@ final class BackupAgent implements AutoCloseable {
         this.cluster = cluster;
         this.store = Files.createDirectory(cluster.nodes.directory().resolve("store"))
                 .toRealPath();
-        this.cli = new CliRunner(
-                cluster.build.home(),
-                cluster.nodes.directory().resolve("cli"),
-                Map.of("GRAMME_ENDPOINTS", cluster.first().data().toString()));
+        this.cli = cluster.cli();
         cli.run("backup create-key backup.key");
         this.process = launch();
         switchOff();

@@ -1,5 +1,6 @@
 package io.gramme.bench.scale;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.client.Bucket;
 import io.gramme.client.Codec;
 import io.gramme.client.GrammeClient;
@@ -9,9 +10,12 @@ import io.gramme.client.transport.RawRequest;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
+import io.gramme.testkit.load.CliRunner;
 import io.gramme.testkit.measure.CommandOptions;
 import io.gramme.testkit.measure.NodeUsage;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +75,22 @@ final class MeasuredCluster implements AutoCloseable {
                 String responseBody = new String(response.body(), StandardCharsets.UTF_8);
                 return jsonFields.stream().allMatch(responseBody::contains) ? "" : responseBody;
             });
+        }
+    }
+
+    CliRunner cli() {
+        return new CliRunner(
+                build.home(),
+                nodes.directory().resolve("cli"),
+                Map.of("GRAMME_ENDPOINTS", first().data().toString()));
+    }
+
+    /** Imports a file of new records, whose key is the field {@code id}. */
+    void importFile(Path file, int records) throws IOException {
+        JsonNode report = cli().run("import --key-field id -o json --bucket " + BUCKET, file)
+                .json();
+        if (report.path("written").asInt() != records) {
+            throw new AssertionError("the import should have written " + records + " keys: " + report);
         }
     }
 

@@ -20,7 +20,7 @@ import java.util.Map;
  * @param directory the working directory and {@code GRAMME_DIR}, which also receives the commands' output
  */
 public record CliRunner(Path distribution, Path directory, Map<String, String> environment) {
-    private static final Duration TIMEOUT = Duration.ofMinutes(30);
+    private static final Duration TIMEOUT = Duration.ofHours(2);
 
     /** A command that has been started, and the files with its output. */
     public record Command(String line, Process process, Path stdout, Path stderr) {
