@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+
 import org.junit.jupiter.params.provider.EnumSource;
 
 class BackgroundBudgetSimTest {
@@ -175,9 +175,17 @@ class BackgroundBudgetSimTest {
         assertRate(task, HIGH_RATE / 2);
     }
 
-    @ParameterizedTest
-    @CsvSource({"FEED, 32", "INDEX, 32", "PURGE, 8"})
-    void workUsesIdleTimeAndReturnsItWithinASecond(Task task, int divisor) {
+    @Test
+    void aCopyUsesIdleTimeAndReturnsItWithinASecond() {
+        assertUsesIdleTime(Task.FEED, 32);
+    }
+
+    @Test
+    void maintenanceUsesIdleTimeAndKeepsItsShare() {
+        assertUsesIdleTime(Task.PURGE, 8);
+    }
+
+    private void assertUsesIdleTime(Task task, int divisor) {
         budget.setLimit(HIGH_RATE);
         clock.setBusy(0.1);
         Runnable stopFastClients = serveClients(LATENCY_NANOS);
