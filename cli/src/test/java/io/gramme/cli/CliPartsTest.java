@@ -14,7 +14,6 @@ import io.gramme.cli.diagnostics.Finding;
 import io.gramme.cli.diagnostics.MachineChecks;
 import io.gramme.cli.importer.CompletedPrefix;
 import io.gramme.cli.output.Json;
-import io.gramme.cli.output.ProgressBar;
 import io.gramme.common.text.Suggestions;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -109,13 +108,6 @@ class CliPartsTest {
         assertThat(meter.percentileMillis(50)).isBetween(0.9, 20.0);
         assertThat(meter.percentileMillis(90)).isGreaterThan(700);
         assertThat(meter.maxMillis()).isBetween(1000.0, 1002.0);
-    }
-
-    @Test
-    void aProgressLineShowsPercentageRateAndTimeLeft() {
-        assertThat(ProgressBar.formatLine("import", "bytes", 50, 200, 25))
-                .isEqualTo("import  ██████░░░░░░░░░░░░░░░░░░  25%  50/200 bytes  25 bytes/s  ETA 0:06");
-        assertThat(ProgressBar.formatLine("export", "keys", 1000, 0, 250)).isEqualTo("export  1,000 keys  250 keys/s");
     }
 
     @Test

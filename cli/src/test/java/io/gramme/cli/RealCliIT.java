@@ -282,7 +282,7 @@ class RealCliIT {
         }
         Files.writeString(file, lines);
         String progressOutput = killAfterCheckpoint("import", file.toString());
-        assertThat(progressOutput).contains("import ").contains("bytes/s").contains("ETA");
+        assertThat(progressOutput).contains("import ").contains("records/s").contains("ETA");
         InProcessCli.Result resumedImport = run("import", file.toString(), "--timeout", "20s");
         assertThat(resumedImport.code()).as(resumedImport.toString()).isZero();
         assertThat(resumedImport.err()).contains("resuming after");

@@ -424,7 +424,8 @@ final class Restore {
             refreshNotes(sinceMillis);
             return cluster.batchNodes().send(turn, operations);
         };
-        LongSupplier totalKeys = unplanned == null ? () -> plan.changedKeys : unplanned::estimatedRows;
+        long plannedKeys = plan.changedKeys;
+        LongSupplier totalKeys = unplanned == null ? () -> plannedKeys : unplanned::estimatedRows;
         try (RestoreWriter writer = new RestoreWriter(sender, cluster.batchNodes()::firstOwner, console, totalKeys)) {
             plan.writeTo(writer, () -> cluster.estimateMillis() - note.firstRunMillis);
             if (unplanned != null) {

@@ -78,12 +78,13 @@ final class RestoreWriter implements AutoCloseable {
     /** Adds one key's operations, which have about this size as JSON. Blocks while too much is in flight. */
     void add(ArrayNode operations, int bytes) {
         batches.add(ownerOf.applyAsInt(LiveCluster.keyOf(operations.get(0))), new Change(operations), bytes);
-        bar.show(finishedKeys.get(), totalKeys.getAsLong());
+        bar.follow(finishedKeys::get, totalKeys);
     }
 
     /** Returns once every key is written or has a conflict. */
     void finish() {
         batches.finish();
+        bar.close();
     }
 
     long conflictCount() {

@@ -180,9 +180,11 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private BenchRun.Result loadAndRun(BenchRun run) {
-        try (ProgressBar loading = new ProgressBar(cli.console(), "loading", "keys");
-                ProgressBar running = new ProgressBar(cli.console(), "running", "s")) {
-            run.load(keys, loading);
+        ProgressBar loading = new ProgressBar(cli.console(), "loading", "keys");
+        try (ProgressBar running = new ProgressBar(cli.console(), "running", "s")) {
+            try (loading) {
+                run.load(keys, loading);
+            }
             return run.run(seconds, running);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

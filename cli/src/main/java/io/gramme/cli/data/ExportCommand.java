@@ -9,6 +9,7 @@ import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
 import java.io.Closeable;
@@ -244,13 +245,15 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     private void exportScopes(OutputStream out, @Nullable RecordWriter writer, Properties saved) throws IOException {
+        // On one terminal, the bar would overwrite the records.
+        String label = partialFile == null && Console.isTerminal() ? ProgressBar.HIDDEN : "export " + bucket;
         if (!onlyStrong && !saved.containsKey(cursorProperty(Pager.Scope.STRONG))) {
-            try (ProgressBar bar = new ProgressBar(cli.console(), "export " + bucket, "keys")) {
+            try (ProgressBar bar = new ProgressBar(cli.console(), label, "keys")) {
                 exportPages(withItems ? Pager.Scope.PLAIN_AND_ITEMS : Pager.Scope.PLAIN, out, writer, saved, bar);
             }
         }
         if (!noItems) {
-            try (ProgressBar bar = new ProgressBar(cli.console(), "export " + bucket, "strong keys")) {
+            try (ProgressBar bar = new ProgressBar(cli.console(), label, "strong keys")) {
                 exportPages(Pager.Scope.STRONG, out, writer, saved, bar);
             }
         }

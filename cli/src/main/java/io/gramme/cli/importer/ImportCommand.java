@@ -42,6 +42,9 @@ public final class ImportCommand implements Callable<Integer> {
     /** Each write in flight may need a thread. */
     private static final int MAX_IN_FLIGHT = 1_024;
 
+    /** Fewer than in batches, because each may hold a stored value of any size for its comparison. */
+    private static final int DEFAULT_SINGLE_REQUESTS = 64;
+
     private final CliContext cli;
 
     @Parameters(index = "0", paramLabel = "FILE", description = "The file; - reads stdin.")
@@ -78,8 +81,9 @@ public final class ImportCommand implements Callable<Integer> {
             names = "--outstanding",
             paramLabel = "N",
             description =
-                    "Maximum number of concurrent writes (default: 256; at most 1024). Below 16, none are batched.")
-    int maxInFlight = BulkWriter.DEFAULT_WRITES_IN_FLIGHT;
+                    "Maximum number of concurrent writes (default: 64, and 256 in batches; at most 1024). Below 16, none are batched.")
+    @Nullable
+    Integer maxInFlight;
 
     @Option(
             names = "--w",
@@ -143,7 +147,7 @@ public final class ImportCommand implements Callable<Integer> {
     }
 
     private void runImport(ImportPlan plan, ResumeCheckpoint checkpoint, JsonNode ring) throws IOException {
-        int inFlight = Math.min(Math.max(1, maxInFlight), MAX_IN_FLIGHT);
+        int inFlight = inFlightOr(DEFAULT_SINGLE_REQUESTS);
         try (GrammeClient client = Sdk.builder(cli).maxInFlightPerNode(inFlight).build()) {
             ImportRequests requests = new ImportRequests(client, cli, ring, inFlight);
             Set<String> lwwBuckets = new TreeSet<>();
@@ -168,12 +172,13 @@ public final class ImportCommand implements Callable<Integer> {
                     requests,
                     new ImportWrites.Settings(run.start(requests), format.hasRecords(), skipExisting, replace, w),
                     cli.console());
-            ShutdownHook hook = new ShutdownHook("report-import", () -> {
-                cli.console().error(""); // ends the line of the progress bar
-                reportStop(writes);
-            });
+            ShutdownHook hook = new ShutdownHook("report-import", () -> reportStop(writes));
             try (hook) {
-                run.run(plan, writes, new BatchNodes(cli, ring, ImportRequests.DEFAULT_TIMEOUT));
+                run.run(
+                        plan,
+                        writes,
+                        new BatchNodes(cli, ring, ImportRequests.DEFAULT_TIMEOUT),
+                        inFlightOr(BulkWriter.DEFAULT_WRITES_IN_FLIGHT));
             } catch (CommandFailure failure) {
                 if (writes.written.get() > 0) {
                     reportStop(writes);
@@ -183,6 +188,10 @@ public final class ImportCommand implements Callable<Integer> {
             printSummary(plan, writes, run);
             run.requireComplete();
         }
+    }
+
+    private int inFlightOr(int defaultCount) {
+        return maxInFlight == null ? defaultCount : Math.min(Math.max(1, maxInFlight), MAX_IN_FLIGHT);
     }
 
     private void reportStop(ImportWrites writes) {

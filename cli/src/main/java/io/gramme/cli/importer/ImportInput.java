@@ -60,11 +60,11 @@ final class ImportInput implements Closeable {
         }
         ScratchFile copy = new ScratchFile();
         try (InputStream in = isStdin(file) ? System.in : Files.newInputStream(file);
-                ProgressBar bar = new ProgressBar(console, "read", "bytes")) {
+                ProgressBar bar = new ProgressBar(console, "read", "KiB")) {
             byte[] buffer = new byte[1 << 16];
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                 copy.write(ByteBuffer.wrap(buffer, 0, count), copy.channel().size());
-                bar.show(copy.channel().size(), 0);
+                bar.show(copy.channel().size() >> 10, 0);
             }
             return new ImportInput(copy.channel(), file, console);
         } catch (IOException | RuntimeException e) {
@@ -103,8 +103,9 @@ final class ImportInput implements Closeable {
 
     /** Like {@link #stream}, but never decompresses. */
     InputStream storedBytes(String label) {
-        ProgressBar bar = new ProgressBar(console, label, "bytes");
-        return new FilterInputStream(new ChannelStream(channel, size, position -> bar.show(position, size))) {
+        ProgressBar bar = new ProgressBar(console, label, "KiB");
+        return new FilterInputStream(
+                new ChannelStream(channel, size, position -> bar.show(position >> 10, size >> 10))) {
             @Override
             public void close() {
                 bar.close();

@@ -207,7 +207,7 @@ record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem, 
         }
     }
 
-    /** Parses metadata and checks that HTTP headers can carry it. Names are lower-cased, as on the nodes. */
+    /** Parses metadata and checks that HTTP headers can carry it. As in headers, names are lower-cased and values trimmed. */
     static Map<String, String> parseMetadata(JsonNode metadata) {
         if (!metadata.isObject()) {
             throw new IllegalArgumentException("metadata must be an object with string values");
@@ -223,7 +223,7 @@ record ImportLine(KeyName name, List<ImportValue> values, boolean implicitItem, 
                 throw new IllegalArgumentException(
                         "metadata " + name + " has characters that are not allowed in an HTTP header");
             }
-            parsed.put(name.toLowerCase(Locale.ROOT), value);
+            parsed.put(name.toLowerCase(Locale.ROOT), value.trim());
         }
         return parsed;
     }

@@ -6,6 +6,7 @@ import io.gramme.cli.output.Console;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,7 +28,7 @@ final class ImportPlan implements Closeable {
     private final Console console;
     private final Duplicates duplicates = new Duplicates(ScratchTable.MEMORY_BYTES);
     private long recordCount;
-    private long duplicateCount;
+    private final AtomicLong duplicateCount = new AtomicLong();
     private long position;
     private @Nullable String ambiguousTtl;
     private @Nullable String firstNumericSortKey;
@@ -94,7 +95,7 @@ final class ImportPlan implements Closeable {
     private void reportDuplicate(long lineNumber, KeyName name) {
         String message = (hasRecords ? "record " + position + " at line " : "line ") + lineNumber
                 + " is ignored, because a later one also has the key " + InputErrors.quote(name.toString());
-        if (duplicateCount++ > 0) {
+        if (duplicateCount.getAndIncrement() > 0) {
             console.detail(message);
             return;
         }
@@ -114,9 +115,9 @@ final class ImportPlan implements Closeable {
         return recordCount;
     }
 
-    /** The number of superseded records, once {@link #forEach} has returned. */
+    /** The number of superseded records that {@link #forEach} has passed. Any thread may call it. */
     long duplicateCount() {
-        return duplicateCount;
+        return duplicateCount.get();
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.gramme.cli.importer.ImportWrites.Batched;
 import io.gramme.cli.importer.ImportWrites.Line;
 import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
+import io.gramme.cli.output.ProgressBar;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.HashMap;
@@ -56,6 +57,7 @@ final class ImportRun {
     private long checkedRecords;
     private long resumedRecords;
     private long importedEarlier;
+    private volatile long resumedDuplicates;
 
     /** Its pieces are records, and its offsets are line numbers. */
     private CompletedPrefix completed = new CompletedPrefix(0, 0);
@@ -63,7 +65,7 @@ final class ImportRun {
     private final AtomicReference<@Nullable CommandFailure> firstFailure = new AtomicReference<>();
     private final AtomicReference<@Nullable CommandFailure> firstRejection = new AtomicReference<>();
     private final AtomicLong rejected = new AtomicLong();
-    private long started;
+    private final AtomicLong settled = new AtomicLong();
     private long checkpointDueNanos = System.nanoTime();
     private volatile boolean storedImplicitItems;
 
@@ -112,13 +114,16 @@ final class ImportRun {
         return id;
     }
 
-    void run(ImportPlan plan, ImportWrites writes, BatchNodes nodes) throws IOException {
-        boolean hasBatches = nodes.knowsOwners() && maxInFlight >= BulkWriter.WRITES_PER_BATCH;
+    void run(ImportPlan plan, ImportWrites writes, BatchNodes nodes, int batchedInFlight) throws IOException {
+        boolean hasBatches = nodes.knowsOwners() && batchedInFlight >= BulkWriter.WRITES_PER_BATCH;
         BulkWriter<Line> batches = new BulkWriter<>(
-                Math.max(maxInFlight, BulkWriter.WRITES_PER_BATCH),
+                Math.max(batchedInFlight, BulkWriter.WRITES_PER_BATCH),
                 (owner, lines) -> sendBatch(nodes, owner, lines, writes));
+        ProgressBar bar = new ProgressBar(console, "import", "records");
+        long total = plan.recordCount() - resumedRecords;
         try {
-            plan.forEach("import", entry -> {
+            bar.follow(settled::get, () -> total - (plan.duplicateCount() - resumedDuplicates));
+            plan.forEach(ProgressBar.HIDDEN, entry -> {
                 Line line = begin(entry, writes);
                 if (line != null && hasBatches && line.fitsBatch()) {
                     batches.add(nodes.firstOwner(entry.content().name()), line, OPERATION_BYTES + line.bytes());
@@ -135,6 +140,7 @@ final class ImportRun {
             // Every write ends, because its attempts and their timeouts are bounded.
             recordPermits.acquireUninterruptibly(maxInFlight);
             threads.shutdown();
+            bar.close();
             if (storedImplicitItems) {
                 console.note("lines with a sort field were stored as items of collections; to store plain keys, remove"
                         + " that field");
@@ -180,13 +186,11 @@ final class ImportRun {
     private @Nullable Line begin(ImportPlan.Entry entry, ImportWrites writes) {
         if (entry.number() <= resumedRecords) {
             importedEarlier++;
+            resumedDuplicates = entry.number() - importedEarlier;
             return null;
         }
         throwFirstFailure();
-        if (++started % CHECKPOINT_RECORDS == 0 && System.nanoTime() - checkpointDueNanos >= 0) {
-            checkpointDueNanos = System.nanoTime() + CHECKPOINT_NANOS;
-            saveCheckpoint();
-        }
+
         completed.onStarted(entry.number(), entry.lineNumber());
         return writes.prepare(entry);
     }
@@ -225,9 +229,10 @@ final class ImportRun {
         int bytes = Math.min(MAX_BYTES_IN_FLIGHT, line.bytes());
         bytePermits.acquireUninterruptibly(bytes);
         recordPermits.acquireUninterruptibly();
+        boolean hasStopped = firstFailure.get() != null;
         threads.execute(() -> {
             try {
-                if (firstFailure.get() == null) {
+                if (!hasStopped) {
                     line.store(batched);
                     onStored(line.entry);
                 }
@@ -244,7 +249,7 @@ final class ImportRun {
         if (entry.content().implicitItem()) {
             storedImplicitItems = true;
         }
-        completed.onDone(entry.number());
+        onSettled(entry);
     }
 
     private void onFailure(ImportPlan.Entry entry, Throwable cause) {
@@ -254,12 +259,20 @@ final class ImportRun {
             firstRejection.compareAndSet(null, rejection);
             rejected.incrementAndGet();
             console.warn(line + rejection.getMessage() + key);
-            completed.onDone(entry.number());
+            onSettled(entry);
         } else if (cause instanceof CommandFailure known) {
             firstFailure.compareAndSet(
                     null, new CommandFailure(known.exitCode(), line + known.getMessage() + key, known.nextStep()));
         } else {
             firstFailure.compareAndSet(null, new CommandFailure(ExitCodes.ERROR, line + cause + key));
+        }
+    }
+
+    private synchronized void onSettled(ImportPlan.Entry entry) {
+        completed.onDone(entry.number());
+        if (settled.incrementAndGet() % CHECKPOINT_RECORDS == 0 && System.nanoTime() - checkpointDueNanos >= 0) {
+            saveCheckpoint();
+            checkpointDueNanos = System.nanoTime() + CHECKPOINT_NANOS;
         }
     }
 

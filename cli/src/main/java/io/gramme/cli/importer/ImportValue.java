@@ -71,7 +71,9 @@ record ImportValue(
         }
         boolean hasContentType = sibling.has("contentType");
         String defaultType = sibling.has("value") ? "application/json" : sibling.has("text") ? TEXT_TYPE : null;
-        String type = hasContentType ? ImportLine.requireString(sibling, "contentType") : defaultType;
+        String type = hasContentType
+                ? ImportLine.requireString(sibling, "contentType").trim()
+                : defaultType;
         if (sibling.has("ttl") && sibling.has("expires")) {
             throw new IllegalArgumentException("only one of ttl and expires is allowed");
         }
@@ -168,11 +170,12 @@ record ImportValue(
      * @param ignoreFormatting whether equivalent JSON with different formatting also matches
      */
     boolean matches(JsonNode sibling, boolean ignoreFormatting) {
-        String type = sibling.path("contentType").asText("");
+        String type = sibling.path("contentType").asText("").trim();
         Map<String, String> stored = new LinkedHashMap<>();
         sibling.path("metadata")
                 .properties()
-                .forEach(entry -> stored.put(entry.getKey(), entry.getValue().asText()));
+                .forEach(entry ->
+                        stored.put(entry.getKey(), entry.getValue().asText().trim()));
         String inline = ignoreFormatting ? StoredJson.inline(sibling) : null;
         boolean sameValue = inline == null
                 ? Arrays.equals(bytes, StoredJson.bytes(sibling))

@@ -36,7 +36,7 @@ public final class ScratchTable implements Closeable {
 
     private long lines;
     private long drainedRows;
-    private long estimatedRows;
+    private volatile long estimatedRows;
 
     public ScratchTable() {
         this(MEMORY_BYTES, line -> {});

@@ -8,7 +8,6 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -29,6 +28,7 @@ public final class Console {
     private final PrintStream out;
     private final PrintStream err;
     private final Supplier<Options> options;
+    private boolean hasProgressLine;
 
     /** @param options a supplier, because the console exists before the command line has been parsed */
     public Console(PrintStream out, PrintStream err, Supplier<Options> options) {
@@ -122,19 +122,19 @@ public final class Console {
     /** Writes an informational message, unless {@code --quiet} is set. */
     public void note(String text) {
         if (!options.get().quiet()) {
-            err.println(text);
+            printMessage(text);
         }
     }
 
     /** Writes a message to stderr unchanged, even with {@code --quiet}. */
     public void error(String text) {
-        err.println(text);
+        printMessage(text);
     }
 
     /** Writes a message only with {@code --verbose}. */
     public void detail(String text) {
         if (isVerbose()) {
-            err.println(text);
+            printMessage(text);
         }
     }
 
@@ -144,7 +144,7 @@ public final class Console {
     }
 
     public void warn(String text) {
-        err.println(coloured(isErrColoured(), "33", "! ") + text);
+        printMessage(coloured(isErrColoured(), "33", "! ") + text);
     }
 
     /** Reports a failure. Prints nothing if the reader of stdout closed the pipe. */
@@ -152,16 +152,36 @@ public final class Console {
         if (failure.exitCode() == ExitCodes.BROKEN_PIPE) {
             return;
         }
-        err.println(
+        printMessage(
                 coloured(isErrColoured(), "31", "gramme: ") + Redaction.redact(String.valueOf(failure.getMessage())));
         if (failure.nextStep() != null) {
             suggestNext(Redaction.redact(failure.nextStep()));
         }
     }
 
-    /** The stream for progress bars: stderr if it is a terminal and {@code --quiet} is not set. */
-    Optional<PrintStream> progressStream() {
-        return options.get().quiet() || !Boolean.getBoolean("gramme.errTerminal") ? Optional.empty() : Optional.of(err);
+    private synchronized void printMessage(String text) {
+        clearProgress();
+        err.println(text);
+    }
+
+    /** Whether stderr is a terminal and {@code --quiet} is not set. */
+    boolean drawsProgress() {
+        return !options.get().quiet() && Boolean.getBoolean("gramme.errTerminal");
+    }
+
+    /** Replaces the last line of the terminal. Wrapping is off meanwhile, because a wrapped line cannot be replaced. */
+    synchronized void drawProgress(String line) {
+        hasProgressLine = true;
+        err.print("\r\u001b[K\u001b[?7l" + line + "\u001b[?7h");
+        err.flush();
+    }
+
+    synchronized void clearProgress() {
+        if (hasProgressLine) {
+            hasProgressLine = false;
+            err.print("\r\u001b[K");
+            err.flush();
+        }
     }
 
     public String green(String text) {

@@ -1,32 +1,41 @@
 package io.gramme.cli.output;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.PrintStream;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.Timer;
+import java.util.TimerTask;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The phase, rate and remaining time of a command, on stderr: redrawn on a terminal, and else once a minute. */
+/**
+ * The phase, rate and remaining time of a command, on stderr: redrawn on a terminal, and else printed once a minute. A
+ * timer does that, so a stall shows as a falling rate. Thread-safe.
+ */
 public final class ProgressBar implements AutoCloseable {
-    private static final int WIDTH = 24;
-    private static final long REDRAW_INTERVAL_NANOS = 100_000_000L;
-    private static final long NOTE_INTERVAL_NANOS = 60_000_000_000L;
+    /** The label of a bar that shows nothing. */
+    public static final String HIDDEN = "";
 
-    /** The rate is that of the last one to two such periods, so that the skipped part of a resumed job drops out. */
-    private static final long RATE_PERIOD_NANOS = 30_000_000_000L;
+    private static final int LINE_CHARS = 79;
+    private static final int CELLS = 24;
+    private static final int FEW_CELLS = 8;
+    private static final long REDRAW_MILLIS = 200;
+    private static final long NOTE_MILLIS = 60_000;
+    private static final long MIN_RATE_NANOS = 1_000_000_000L;
+
+    /** The rate is that of the last one to two such periods. */
+    private static final long RATE_PERIOD_NANOS = 20_000_000_000L;
 
     private final Console console;
-    private final Optional<PrintStream> stream;
     private final String label;
     private final String unit;
     private final LongSupplier nanos;
     private Sample older;
     private Sample newer;
     private @Nullable Position first;
-    private long dueNanos;
-    private boolean hasDrawn;
+    private Supplier<String> line = () -> "";
+    private @Nullable Timer timer;
+    private boolean isClosed;
 
     private record Sample(long nanos, long done) {}
 
@@ -38,25 +47,24 @@ public final class ProgressBar implements AutoCloseable {
 
     ProgressBar(Console console, String label, String unit, LongSupplier nanos) {
         this.console = console;
-        this.stream = console.progressStream();
         this.label = label;
         this.unit = unit;
         this.nanos = nanos;
         this.older = new Sample(nanos.getAsLong(), 0);
         this.newer = older;
-        this.dueNanos = older.nanos + (stream.isPresent() ? 0 : NOTE_INTERVAL_NANOS);
     }
 
     /** @param total 0 if unknown */
     public void show(long done, long total) {
-        long now = nanos.getAsLong();
-        if (now - newer.nanos >= RATE_PERIOD_NANOS) {
-            older = newer;
-            newer = new Sample(now, done);
-        }
-        draw(
-                now,
-                () -> formatLine(label, unit, done, total, (done - older.done) * 1e9 / Math.max(1, now - older.nanos)));
+        follow(() -> done, () -> total);
+    }
+
+    /** Shows counters that other threads advance. */
+    public void follow(LongSupplier done, LongSupplier total) {
+        setLine(() -> {
+            long count = done.getAsLong();
+            return formatLine(label, unit, count, total.getAsLong(), rate(count), isVisible());
+        });
     }
 
     /**
@@ -64,7 +72,7 @@ public final class ProgressBar implements AutoCloseable {
      *
      * @param fraction the finished part of the whole job, or 0 if unknown
      */
-    public void showAt(long done, double fraction) {
+    public synchronized void showAt(long done, double fraction) {
         first = first == null || fraction < first.fraction ? new Position(done, fraction) : first;
         double advance = fraction - first.fraction;
         show(done, advance > 0 ? done + Math.round((done - first.done) * (1 - fraction) / advance) : 0);
@@ -72,49 +80,65 @@ public final class ProgressBar implements AutoCloseable {
 
     /** Shows a line of text in place of the bar. */
     public void show(String text) {
-        draw(nanos.getAsLong(), () -> text);
+        setLine(() -> text);
     }
 
     /** Whether the line is redrawn. */
     public boolean isVisible() {
-        return stream.isPresent();
+        return console.drawsProgress();
     }
 
-    private void draw(long now, Supplier<String> line) {
-        if (now - dueNanos < 0) {
-            return;
+    private synchronized void setLine(Supplier<String> next) {
+        line = next;
+        if (timer == null && !isClosed && !label.equals(HIDDEN)) {
+            timer = new Timer("progress", true);
+            long periodMillis = isVisible() ? REDRAW_MILLIS : NOTE_MILLIS;
+            TimerTask task = new TimerTask() {
+                @Override
+                public void run() {
+                    draw();
+                }
+            };
+            timer.schedule(task, periodMillis, periodMillis);
+            if (isVisible()) {
+                draw();
+            }
         }
-        dueNanos = now + (stream.isPresent() ? REDRAW_INTERVAL_NANOS : NOTE_INTERVAL_NANOS);
-        if (stream.isEmpty()) {
-            console.note(line.get().replaceAll("[█░]+ +", ""));
-            return;
-        }
-        hasDrawn = true;
-        stream.get().print("\r\u001b[K" + line.get());
-        stream.get().flush();
     }
 
-    /** Formats the bar, percentage, count, rate and remaining time; without a total, only count and rate. */
-    public static String formatLine(String label, String unit, long done, long total, double perSecond) {
-        String speed = String.format(Locale.ROOT, "%,.0f %s/s", perSecond, unit);
+    synchronized void draw() {
+        if (!isClosed && isVisible()) {
+            console.drawProgress(line.get());
+        } else if (!isClosed) {
+            console.note(line.get());
+        }
+    }
+
+    /** Returns NaN until there is a meaningful rate. */
+    private double rate(long done) {
+        long now = nanos.getAsLong();
+        if (now - newer.nanos >= RATE_PERIOD_NANOS) {
+            older = newer;
+            newer = new Sample(now, done);
+        }
+        return now - older.nanos < MIN_RATE_NANOS ? Double.NaN : (done - older.done) * 1e9 / (now - older.nanos);
+    }
+
+    /** Without a total, the line has only count and rate. The cells take the room that a narrow terminal has left. */
+    static String formatLine(String label, String unit, long done, long total, double perSecond, boolean withCells) {
+        String speed =
+                (Double.isNaN(perSecond) ? "-" : String.format(Locale.ROOT, "%,.0f", perSecond)) + " " + unit + "/s";
         if (total <= 0) {
             return String.format(Locale.ROOT, "%s  %,d %s  %s", label, done, unit, speed);
         }
         double fraction = Math.min(1, (double) done / total);
-        int filledCells = (int) (fraction * WIDTH);
-        String bar = "█".repeat(filledCells) + "░".repeat(WIDTH - filledCells);
         String remaining = perSecond > 0 ? formatTime(Math.round(Math.max(0, total - done) / perSecond)) : "-";
-        return String.format(
-                Locale.ROOT,
-                "%s  %s %3.0f%%  %,d/%,d %s  %s  ETA %s",
-                label,
-                bar,
-                fraction * 100,
-                done,
-                total,
-                unit,
-                speed,
-                remaining);
+        String figures = String.format(
+                Locale.ROOT, "%d%%  %,d/%,d  %s  ETA %s", (int) (fraction * 100), done, total, speed, remaining);
+        int room = withCells ? LINE_CHARS - label.length() - figures.length() - 3 : 0;
+        int cells = room >= CELLS ? CELLS : room >= FEW_CELLS ? FEW_CELLS : 0;
+        int filled = (int) (fraction * cells);
+        return label + "  " + "█".repeat(filled) + "░".repeat(cells - filled) + (cells == 0 ? "" : " ") + figures;
     }
 
     /** Formats the pace in a node's status of an index or a backup. Empty if the status has none. */
@@ -137,12 +161,11 @@ public final class ProgressBar implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        if (hasDrawn) {
-            stream.ifPresent(err -> {
-                err.print("\r\u001b[K");
-                err.flush();
-            });
+    public synchronized void close() {
+        isClosed = true;
+        if (timer != null) {
+            timer.cancel();
+            console.clearProgress();
         }
     }
 }

@@ -97,13 +97,14 @@ class ImportBatchesIT {
     void anOperationHasAllThatTheSingleRequestWould() throws IOException {
         on(BATCH, 200, "{'results':[{'status':204}]}");
 
-        importText("{'key':'k','sort':'s','text':'v','ttl':'1h','metadata':{'By':'me'}}", "--w=3");
+        importText(
+                "{'key':'k','sort':'s','text':'v','ttl':'1h','contentType':' a/b ','metadata':{'By':' me '}}", "--w=3");
 
         ObjectNode put = (ObjectNode) Json.read(sent(BATCH).get(0).body()).get(0);
         assertThat(put.remove("idempotencyKey").asText()).isNotEmpty();
         assertThat(put).isEqualTo(Json.read("""
                 {"op":"put","ifNoneMatch":"*","bucket":"b","key":"k","sort":"s","base64":"dg==",
-                 "contentType":"text/plain; charset=utf-8","metadata":{"by":"me"},"ttl":"1h","w":3}"""));
+                 "contentType":"a/b","metadata":{"by":"me"},"ttl":"1h","w":3}"""));
     }
 
     @Test

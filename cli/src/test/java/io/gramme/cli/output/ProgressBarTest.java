@@ -12,24 +12,52 @@ import org.junit.jupiter.api.Test;
 class ProgressBarTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private long seconds;
-    private final ProgressBar bar = new ProgressBar(
-            new CliContext(new PrintStream(err), new PrintStream(err)).console(),
-            "clear b",
-            "keys",
-            () -> seconds * 1_000_000_000);
+    private final Console console = new CliContext(new PrintStream(err), new PrintStream(err)).console();
+    private final ProgressBar bar = new ProgressBar(console, "clear b", "keys", () -> seconds * 1_000_000_000);
 
     @Test
-    void logsOnceAMinuteWithTheRecentRateAndAnEstimatedTotal() {
+    void showsTheRecentRateAnEstimatedTotalAndAStall() {
         for (seconds = 1; seconds <= 120; seconds++) {
             // The job resumes at half of the keys, and gets twice as fast.
             long done = 100 * seconds + 100 * Math.max(0, seconds - 60);
             bar.showAt(done, 0.5 + done / 2e6);
+            if (seconds % 60 == 0) {
+                bar.draw();
+            }
         }
+        seconds = 180;
+        bar.draw();
+        bar.close();
+        bar.draw();
 
         assertThat(err.toString(StandardCharsets.UTF_8).lines())
                 .containsExactly(
-                        "clear b  1%  6,000/1,000,000 keys  100 keys/s  ETA 2:45:40",
-                        "clear b  2%  18,000/1,000,000 keys  200 keys/s  ETA 1:21:50");
+                        "clear b  0%  6,000/1,000,000  100 keys/s  ETA 2:45:40",
+                        "clear b  1%  18,000/1,000,000  200 keys/s  ETA 1:21:50",
+                        "clear b  1%  18,000/1,000,000  0 keys/s  ETA -");
+    }
+
+    @Test
+    void fitsANarrowTerminalAndShowsNoRateAtFirst() {
+        assertThat(ProgressBar.formatLine("import", "KiB", 50, 200, 25, true))
+                .isEqualTo("import  ██████░░░░░░░░░░░░░░░░░░ 25%  50/200  25 KiB/s  ETA 0:06");
+        assertThat(ProgressBar.formatLine("export orders", "keys", 25_000_000, 100_000_000, 10_000, true))
+                .hasSizeLessThan(80)
+                .endsWith("ETA 2:05:00");
+
+        bar.show(1_000, 0);
+        bar.draw();
+        bar.close();
+        assertThat(err.toString(StandardCharsets.UTF_8)).isEqualToIgnoringNewLines("clear b  1,000 keys  - keys/s");
+    }
+
+    @Test
+    void aMessageReplacesTheLineOfTheBar() {
+        console.drawProgress("bar");
+        console.error("message");
+        console.error("next");
+
+        assertThat(err.toString(StandardCharsets.UTF_8)).containsIgnoringNewLines("bar\u001b[?7h\r\u001b[Kmessagenext");
     }
 
     @Test

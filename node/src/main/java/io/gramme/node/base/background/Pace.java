@@ -4,8 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Estimates the rate and the remaining time of long work from its recent progress. Pure: time is an argument. */
 public final class Pace {
-    /** The rate is that of the last one to two such periods. */
-    private static final long PERIOD_MILLIS = 5 * 60_000;
+    /** The rate is that of the last one to two periods of at least this time and progress, which comes in steps. */
+    private static final long PERIOD_MILLIS = 30_000;
+
+    private static final double PERIOD_FRACTION = 0.02;
 
     private @Nullable Sample older;
     private @Nullable Sample newer;
@@ -25,7 +27,7 @@ public final class Pace {
         if (newer == null || finishedFraction < fraction) {
             older = new Sample(nowMillis, finishedFraction);
             newer = older;
-        } else if (nowMillis - newer.millis >= PERIOD_MILLIS && finishedFraction > newer.fraction) {
+        } else if (nowMillis - newer.millis >= PERIOD_MILLIS && finishedFraction - newer.fraction >= PERIOD_FRACTION) {
             older = newer;
             newer = new Sample(nowMillis, finishedFraction);
         }
