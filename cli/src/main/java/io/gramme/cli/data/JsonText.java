@@ -68,7 +68,12 @@ public final class JsonText {
     }
 
     public static boolean isNumber(String text) {
-        return startsLikeNumber(text) && NUMBER.matcher(text).matches();
+        int digits = 0;
+        while (digits < text.length() && text.charAt(digits) >= '0' && text.charAt(digits) <= '9') {
+            digits++;
+        }
+        boolean isWhole = digits > 0 && digits == text.length() && text.charAt(0) != '0';
+        return isWhole || (startsLikeNumber(text) && NUMBER.matcher(text).matches());
     }
 
     /** A cheap test that spares most text a regular expression. */
@@ -77,7 +82,13 @@ public final class JsonText {
     }
 
     public static String quote(String text) {
-        return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c < ' ' || c == '"' || c == '\\') {
+                return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+            }
+        }
+        return '"' + text + '"';
     }
 
     /** The content of a string, or any other value unchanged. */

@@ -87,6 +87,10 @@ final class CsvRows {
     private void readUnquoted() throws IOException {
         int end = 0;
         while (!isAtEndOfCell()) {
+            if (appendPlainRun()) {
+                end = cell.length();
+                continue;
+            }
             int c = take();
             if (!isEscape(c)) {
                 cell.append((char) c);
@@ -100,6 +104,19 @@ final class CsvRows {
             end = c == ' ' || c == '\t' ? end : cell.length();
         }
         cell.setLength(end);
+    }
+
+    /** Appends the buffered characters up to the next one that may have a meaning. Returns whether there were any. */
+    private boolean appendPlainRun() {
+        int start = position;
+        while (position < length
+                && buffer[position] > ' '
+                && buffer[position] != separator
+                && !isEscape(buffer[position])) {
+            previous = buffer[position++];
+        }
+        cell.append(buffer, start, position - start);
+        return position > start;
     }
 
     private void readQuoted() throws IOException {

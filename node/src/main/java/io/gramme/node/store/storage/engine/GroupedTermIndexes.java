@@ -73,8 +73,7 @@ final class GroupedTermIndexes implements ShardTermIndexes {
         double filled = 0;
         for (GroupStore group : shard.ownedGroups()) {
             TermIndex index = group.terms().get(indexId);
-            boolean isFilling = index != null && index.state() == State.FILLING;
-            filled += isFilling
+            filled += index != null && index.state() == State.FILLING
                     ? (double) Math.max(0, index.fillPartition() - group.number)
                             / shard.partitions().count()
                     : 1;
