@@ -28,13 +28,14 @@ class LatencyWindowPropertyTest {
             Collections.sort(sorted);
             long exactP99Nanos = sorted.get(count - 1 - count / 100);
             assertThat(window.total()).isEqualTo(count);
-            assertThat(window.p99Nanos()).as("round %d", round).isGreaterThan(exactP99Nanos);
-            assertThat(window.p99Nanos()).as("round %d", round).isLessThanOrEqualTo((long) (exactP99Nanos * 1.26));
+            assertThat(window.percentileNanos(99)).as("round %d", round).isGreaterThan(exactP99Nanos);
+            assertThat(window.percentileNanos(99)).as("round %d", round).isLessThanOrEqualTo((long)
+                    (exactP99Nanos * 1.26));
         }
     }
 
     @Test
     void anEmptyWindowHasNoP99() {
-        assertThat(new LatencyWindow().p99Nanos()).isZero();
+        assertThat(new LatencyWindow().percentileNanos(99)).isZero();
     }
 }

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class BackupRulesTest {
-    private final BackupRules rules = new BackupRules(() -> {});
+    private final BackupRules rules = new BackupRules(entries -> {});
 
     @Test
     void keepsItsFormatAndRejectsEveryTruncation() {
