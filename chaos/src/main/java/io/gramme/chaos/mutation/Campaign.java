@@ -1,5 +1,6 @@
 package io.gramme.chaos.mutation;
 
+import java.util.List;
 import io.gramme.chaos.mutation.MutationHarness.InconclusiveException;
 import io.gramme.chaos.mutation.MutationHarness.Mutant;
 import io.gramme.chaos.mutation.MutationHarness.Seeds;
@@ -27,11 +28,14 @@ final class Campaign {
         this.commit = commit;
     }
 
-    /** Tries the seed of an earlier verdict first, because it usually still fails and saves the search. */
+    /**
+     * Tries the seed of an earlier verdict first, because it usually still fails and saves the search. The verdict may
+     * be older than the techniques, so the seed runs both without and with them.
+     */
     MutationResult test(Mutation mutation, @Nullable MutationResult earlier) throws IOException, InterruptedException {
         long seed = earlier == null ? 0 : earlier.lastRun().seed();
-        if (seed > seeds.first()) {
-            MutationResult result = search(mutation, new Seeds(seed, seed, seeds.operations()));
+        for (Seeds pinned : seed > 0 ? List.of(seeds.only(seed).withoutTechniques(), seeds.only(seed)) : List.<Seeds>of()) {
+            MutationResult result = search(mutation, pinned);
             if (result.isDetected()) {
                 return result;
             }
@@ -61,7 +65,7 @@ final class Campaign {
             runs += runResult.runs();
             cpuMillis += runResult.cpuMillis();
             if (runResult.failed()) {
-                checkBaseline(detector, runResult);
+                checkBaseline(detector, range.only(runResult.seed()));
                 return resultOf(
                         mutation, MutationResult.State.NOTICED, detector.toString(), runResult, runResult.message());
             }
@@ -70,12 +74,12 @@ final class Campaign {
                 mutation, MutationResult.State.SURVIVED, "", new MutationRunResult(false, runs, 0, cpuMillis, ""), "");
     }
 
-    private void checkBaseline(Detector detector, MutationRunResult runResult)
+    private void checkBaseline(Detector detector, Seeds failed)
             throws IOException, InterruptedException, InconclusiveException {
-        String key = detector.target() + " " + runResult.seed();
+        String key = detector.target() + " " + failed.first() + (failed.usesTechniques() ? "" : " without techniques");
         MutationRunResult baseline = baselines.get(key);
         if (baseline == null) {
-            baseline = harness.run(detector, null, new Seeds(runResult.seed(), runResult.seed(), seeds.operations()));
+            baseline = harness.run(detector, null, failed);
             baselines.put(key, baseline);
         }
         if (baseline.failed()) {

@@ -36,8 +36,21 @@ final class MutationHarness {
      *
      * @param last inclusive
      * @param operations the number of operations per seed
+     * @param usesTechniques whether plans keep the steps of each {@link io.gramme.chaos.swarm.Technique}
      */
-    record Seeds(long first, long last, int operations) {}
+    record Seeds(long first, long last, int operations, boolean usesTechniques) {
+        Seeds(long first, long last, int operations) {
+            this(first, last, operations, true);
+        }
+
+        Seeds only(long seed) {
+            return new Seeds(seed, seed, operations, usesTechniques);
+        }
+
+        Seeds withoutTechniques() {
+            return new Seeds(first, last, operations, false);
+        }
+    }
 
     /** A compiled mutation: a directory that is placed first on the class path. */
     record Mutant(Path classes, Set<String> changed) {}
@@ -167,7 +180,8 @@ final class MutationHarness {
                     detector.target(),
                     seeds.first + "",
                     seeds.last + "",
-                    seeds.operations + "");
+                    seeds.operations + "",
+ seeds.usesTechniques + "");
         } else {
             Collections.addAll(command, "io.gramme.chaos.mutation.TestMutationRunMain", detector.target());
         }

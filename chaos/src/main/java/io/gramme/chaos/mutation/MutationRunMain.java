@@ -1,9 +1,13 @@
 package io.gramme.chaos.mutation;
 
+import io.gramme.chaos.swarm.PlannedScenario;
 import io.gramme.chaos.run.Scenarios;
 import io.gramme.chaos.sim.Scenario;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.chaos.sim.Verdict;
+import io.gramme.chaos.swarm.PlannedScenario;
+import io.gramme.chaos.swarm.Technique;
+import java.util.EnumSet;
 import java.util.List;
 
 /**
@@ -13,14 +17,17 @@ import java.util.List;
 public final class MutationRunMain {
     private MutationRunMain() {}
 
-    /** Arguments: the scenario's name, the first seed, the last seed, and the operations per seed. */
+    /** Arguments: the scenario's name and the components of {@link MutationHarness.Seeds}. */
     public static void main(String[] arguments) {
         Scenario scenario = Scenarios.all().get(arguments[0]);
         if (scenario == null) {
             throw new IllegalArgumentException("unknown scenario " + arguments[0]);
         }
         MutationHarness.Seeds seeds = new MutationHarness.Seeds(
-                Long.parseLong(arguments[1]), Long.parseLong(arguments[2]), Integer.parseInt(arguments[3]));
+                Long.parseLong(arguments[1]), Long.parseLong(arguments[2]), Integer.parseInt(arguments[3]), Boolean.parseBoolean(arguments[4]));
+        if (!seeds.usesTechniques() && scenario instanceof PlannedScenario planned) {
+            scenario = planned.without(EnumSet.allOf(Technique.class));
+        }
         System.out.println(runUntilFailure(scenario, seeds).toLine());
         System.out.flush();
         Runtime.getRuntime().halt(0);

@@ -56,6 +56,7 @@ public enum CoverageDimension {
     SLOW_DISK,
     FULL_DISK(CoverageEvent.DISK_FULL_REFUSED),
     TIGHT_LIMITS,
+ TINY_SIZES,
     FAILING_KEY(CoverageEvent.WORK_THREW),
     DISK_ERROR(CoverageEvent.FAULT_STOPPED_A_NODE),
     BIT_ROT(CoverageEvent.DAMAGE_FOUND, CoverageEvent.UNREADABLE_DATA_FOUND),

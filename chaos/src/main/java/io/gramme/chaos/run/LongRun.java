@@ -1,6 +1,6 @@
 package io.gramme.chaos.run;
 
-import io.gramme.chaos.sim.Trace;
+
 import io.gramme.chaos.sim.Verdict;
 import io.gramme.chaos.swarm.RunStatistics;
 import io.gramme.chaos.swarm.SwarmPlan;
@@ -32,7 +32,7 @@ final class LongRun {
         }
         SwarmPlan plan = SwarmPlan.generateLong(seed, hours);
         RunStatistics statistics = new RunStatistics();
-        Verdict verdict = new SwarmScenario().run(plan, Trace.hashOnly(), statistics);
+        Verdict verdict = new SwarmScenario().runWithStatistics(plan, statistics);
         out.printf(
                 "seed %d: 5 nodes, %d steps of which %d are requests, %.1f virtual hours, %d events: %s%n",
                 seed,

@@ -1,9 +1,13 @@
 package io.gramme.chaos.run;
 
+import io.gramme.chaos.swarm.Technique;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastSeed the last seed, inclusive
  * @param operations the number of operations per seed
  * @param jobs the number of seeds to run concurrently, each on its own thread
+ * @param without the techniques whose steps are removed from each plan
  * @param output the output options
  */
 record SimOptions(
@@ -23,18 +28,20 @@ record SimOptions(
         long lastSeed,
         int operations,
         int jobs,
-        Output output) {
+ Set<Technique> without,
+ Output output) {
     private static final int MAX_JOBS = 64;
     private static final Set<String> SWITCHES = Set.of("--trace", "--shrink", "--resume");
     private static final List<String> OF_SEEDS = List.of("--seed", "--seeds", "--scenario", "--operations");
     private static final List<String> OF_PLANS = List.of("--plan", "--schedule", "--schedules");
-    private static final Set<String> COMMON = Set.of("--jobs", "--results", "--history", "--save");
+    private static final Set<String> COMMON = Set.of("--jobs", "--results", "--history", "--save", "--without");
 
     static final String USAGE = """
             usage: ./chaos/run sim (--seeds A..B | --seed N) [--scenario NAME] [--operations COUNT] [OPTION...]
                    ./chaos/run sim --plan FILE [--schedules COUNT | --schedule N] [OPTION...]
               --plan FILE      runs a saved plan under 100 schedules, from 0; its file names the one that failed
               --jobs COUNT     runs several seeds or schedules at once
+              --without NAMES  omits tiny-sizes, to measure what they find
               --save DIR       where the plans of failed runs go; target/failed-plans by default
               --shrink         also saves the smallest plan that it finds for each cause, within 400 runs
               --results FILE   records each verdict; with --resume, continues an interrupted batch
@@ -103,7 +110,7 @@ record SimOptions(
             throw new UsageException("--history needs a single seed or schedule, not " + range);
         }
         String scenario = given.getOrDefault("--scenario", defaultScenario);
-        return new SimOptions(scenario, planFile, first, last, operations, (int) jobs, output);
+        return new SimOptions(scenario, planFile, first, last, operations, (int) jobs, techniques(given.get("--without")), output);
     }
 
     private static Map<String, String> byName(List<String> arguments) throws UsageException {
@@ -135,6 +142,21 @@ record SimOptions(
         return given.getOrDefault("--schedule", "0.." + (parseNumber(given.getOrDefault("--schedules", "100")) - 1));
     }
 
+    private static Set<Technique> techniques(@Nullable String names) throws UsageException {
+        Set<Technique> techniques = EnumSet.noneOf(Technique.class);
+        for (String name : names == null ? new String[0] : names.split(",", -1)) {
+            techniques.add(Stream.of(Technique.values())
+                    .filter(technique -> technique.optionName().equals(name))
+                    .findFirst()
+                    .orElseThrow(() -> new UsageException("unknown technique " + name)));
+        }
+        return techniques;
+    }
+
+    private String withoutOption() {
+        return without.isEmpty() ? "" : without.stream().map(Technique::optionName).collect(Collectors.joining(",", " --without ", ""));
+    }
+
     private static long parseNumber(String text) throws UsageException {
         try {
             return Long.parseLong(text);
@@ -150,15 +172,14 @@ record SimOptions(
 
     /** What all runs have in common. */
     String description() {
-        return planFile == null
-                ? "scenario " + scenario + ", " + operations + " operations a seed"
-                : "plan " + planFile;
+        String source = planFile == null ? "scenario " + scenario + ", " + operations + " operations a seed" : "plan " + planFile;
+ return source + withoutOption();
     }
 
     /** The command that repeats one seed of this run with its trace. */
     String repeatCommand(long seed) {
         String source =
                 planFile == null ? "--scenario " + scenario + " --operations " + operations : "--plan " + planFile;
-        return "./chaos/run sim " + source + " --" + unit() + " " + seed + " --trace";
+        return "./chaos/run sim " + source + withoutOption() + " --" + unit() + " " + seed + " --trace";
     }
 }

@@ -63,6 +63,8 @@ public enum Action {
     TENANT_POLICY(false),
     /** More reads, lists and feeds of such a bucket than a node's pools admit. */
     TENANT_FLOOD(false),
+    /** Lowers the sizes of pages, batches and queues for the whole run, regardless of its time. */
+    TINY_SIZES(false),
 
     /** A power failure: any unsynced page or directory entry may be lost. */
     POWER_CUT(true),
@@ -232,6 +234,7 @@ public enum Action {
                 && this != START_FEED_CONSUMER
                 && this != BUCKET_CHANGE
                 && this != COMPACT
+ && this != TINY_SIZES
                 && this != HTTP_CLIENT
                 && this != START_BACKUP
                 && this != DISTURB_BACKUP

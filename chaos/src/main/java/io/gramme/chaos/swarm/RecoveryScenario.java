@@ -35,7 +35,7 @@ public final class RecoveryScenario implements PlannedScenario {
     }
 
     @Override
-    public Verdict run(long seed, int operations, Trace trace, HistoryWriter history) {
-        return swarm.run(plan(seed, operations), trace, history, null);
+    public Verdict run(SwarmPlan plan, Trace trace, HistoryWriter history) {
+        return swarm.run(plan, trace, history, null);
     }
 }

@@ -123,6 +123,10 @@ final class RunContext {
     }
 
     private void tightenLimitsIfPlanned() {
+        plan.steps().stream().filter(Technique.TINY_SIZES::adds).findFirst().ifPresent(step -> {
+            simulation.network().keyFaults().scaleSizes(new TinySizes(step));
+            coverage.report(CoverageDimension.TINY_SIZES);
+        });
         if (plan.hasTightLimits()) {
             simulation.network().limitRecords(LimitFaults.MAX_RECORD_BYTES);
             simulation.network().limitHeap(LimitFaults.HEAP_BYTES);

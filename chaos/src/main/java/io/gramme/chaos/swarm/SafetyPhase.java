@@ -126,8 +126,8 @@ final class SafetyPhase {
             run.collectionChecks.beforeFault(step);
             run.faults.apply(step);
             run.ringMonitor.afterFault(step.machine());
-        } else {
-            run.workload.apply(step);
+        } else if (step.action() != Action.TINY_SIZES) {
+ run.workload.apply(step);
         }
     }
 

@@ -26,7 +26,7 @@ public final class SavedPlanScenario implements PlannedScenario {
     }
 
     @Override
-    public Verdict run(long seed, int operations, Trace trace, HistoryWriter history) {
-        return swarm.run(plan(seed, operations), trace, history, null);
+    public Verdict run(SwarmPlan plan, Trace trace, HistoryWriter history) {
+        return swarm.run(plan, trace, history, null);
     }
 }

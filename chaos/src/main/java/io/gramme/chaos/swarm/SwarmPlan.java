@@ -1,5 +1,6 @@
 package io.gramme.chaos.swarm;
 
+import java.util.Set;
 import io.gramme.chaos.cluster.ClusterShape;
 import io.gramme.chaos.cluster.RegionTopology;
 import io.gramme.chaos.cluster.RetentionPeriods;
@@ -75,7 +76,8 @@ public record SwarmPlan(
         plan = SettingSteps.maybeAddTo(plan);
         plan = plan.isShort() ? BackupSteps.maybeAddTo(plan) : plan;
         plan = PackedLogs.maybeAddTo(Spares.maybeAddTo(LimitSteps.maybeAddTo(IndexSteps.maybeAddTo(plan))));
-        return TenantSteps.maybeAddTo(HttpSteps.maybeAddTo(plan));
+        plan = TenantSteps.maybeAddTo(HttpSteps.maybeAddTo(plan));
+ return TinySizes.maybeAddTo(plan);
     }
 
     /** Consumers need a region that survives. */
@@ -110,6 +112,11 @@ public record SwarmPlan(
                 keyMix,
                 newSteps,
                 losesNodes);
+    }
+
+    /** Returns the plan that the same seed has without these techniques. */
+    SwarmPlan without(Set<Technique> techniques) {
+        return with(steps.stream().filter(step -> techniques.stream().noneMatch(each -> each.adds(step))).toList());
     }
 
     /** Returns a copy that runs the same steps under another schedule. */

@@ -55,8 +55,8 @@ public final class SwarmScenario implements PlannedScenario {
     }
 
     @Override
-    public Verdict run(long seed, int operations, Trace trace, HistoryWriter history) {
-        return run(plan(seed, operations), trace, history, null);
+    public Verdict run(SwarmPlan plan, Trace trace, HistoryWriter history) {
+        return run(plan, trace, history, null);
     }
 
     @Override
@@ -71,12 +71,12 @@ public final class SwarmScenario implements PlannedScenario {
 
     /** Runs a plan. An exception from a node is reported as a problem. */
     public Verdict run(SwarmPlan plan, Trace trace) {
-        return run(plan, trace, null);
+        return run(plan, trace, HistoryWriter.discarding());
     }
 
     /** Like {@link #run(SwarmPlan, Trace)}, and collects statistics. */
-    public Verdict run(SwarmPlan plan, Trace trace, @Nullable RunStatistics statistics) {
-        return run(plan, trace, HistoryWriter.discarding(), statistics);
+    public Verdict runWithStatistics(SwarmPlan plan, RunStatistics statistics) {
+        return run(plan, Trace.hashOnly(), HistoryWriter.discarding(), statistics);
     }
 
     Verdict run(SwarmPlan plan, Trace trace, HistoryWriter history, @Nullable RunStatistics statistics) {

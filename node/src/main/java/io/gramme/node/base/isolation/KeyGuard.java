@@ -68,6 +68,14 @@ public interface KeyGuard {
     /** Adds a listener for exceptions. It may be called in the middle of other work, and must only schedule tasks. */
     default void onFailure(BiConsumer<Work, @Nullable Key> listener) {}
 
+    /**
+     * Returns the size of a page, a batch or a queue, which is the given one except in the simulator. That lowers it to
+     * as little as 1, so that a few keys reach the code between two pages. A size always gets the same result.
+     */
+    default int scaled(int size) {
+        return size;
+    }
+
     /** Returns timers whose tasks are contained. */
     default Timers around(Timers timers) {
         return (delayMillis, task) -> timers.schedule(delayMillis, () -> contain(Work.TASK, null, task));

@@ -44,13 +44,17 @@ public final class ShardGuard implements KeyGuard {
     private boolean sweepScheduled;
     private int alarms;
 
-    /** Lets the simulator inject exceptions, and fail on those that it did not inject. */
+    /** Lets the simulator inject exceptions, fail on those that it did not inject, and lower sizes. */
     public interface Probe {
         Probe NONE = new Probe() {};
 
         default void beforeWork(Work work, Key key) {}
 
         default void onException(Throwable exception) {}
+
+        default int scaled(int size) {
+            return size;
+        }
     }
 
     private record Id(Work work, @Nullable Key key) {}
@@ -185,6 +189,11 @@ public final class ShardGuard implements KeyGuard {
         if (!entries.isEmpty()) {
             scheduleSweep();
         }
+    }
+
+    @Override
+    public int scaled(int size) {
+        return probe.scaled(size);
     }
 
     @Override

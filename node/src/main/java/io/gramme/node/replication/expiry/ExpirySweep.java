@@ -116,7 +116,7 @@ final class ExpirySweep {
             if (cursor == null) {
                 return new Listing(keys, 0, null);
             }
-            for (int count = 0; count < NAMES_PER_SCAN; count++) {
+            for (int count = 0; count < storage.scaled(NAMES_PER_SCAN); count++) {
                 switch (cursor.next()) {
                     case NAME -> keys.add(KeyNames.key(cursor.name()));
                     case SKIPPED, JUMPED -> {}
@@ -126,8 +126,7 @@ final class ExpirySweep {
                 }
             }
             return new Listing(
-                    keys,
-                    NAMES_PER_SCAN,
+                    keys, storage.scaled(NAMES_PER_SCAN),
                     new Range(range.partition(), range.names().remainderAfter(cursor.position())));
         }
     }

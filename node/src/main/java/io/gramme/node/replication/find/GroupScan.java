@@ -91,7 +91,7 @@ final class GroupScan {
     /** Adds the next entries of the selected partitions. Returns the position after them, or null if unreadable. */
     private byte @Nullable [] collect(ShardTermIndexes indexes, NameRange range, int limit, List<byte[]> entries) {
         try (NameCursor cursor = indexes.scan(group, scan.indexId(), range, scan.nowMillis())) {
-            for (int work = 0; cursor != null && work < MAX_WORK; work++) {
+            for (int work = 0; cursor != null && work < shard.scaled(MAX_WORK); work++) {
                 NameCursor.Step step = cursor.next();
                 if (step == NameCursor.Step.END || step == NameCursor.Step.DAMAGED) {
                     return step == NameCursor.Step.END ? range.end() : null;

@@ -270,8 +270,7 @@ public final class HintDelivery {
     private KeyPage readPage(DeliveryTarget target) {
         KeyPage page = KeyPage.read(
                 hints.storage().scan(KeySpace.HINT, target.partition(), target.lastKey),
-                DeliveryWindow.MAX_IN_FLIGHT,
-                PAGE_BYTES);
+                hints.storage().scaled(DeliveryWindow.MAX_IN_FLIGHT), PAGE_BYTES);
         prefetcher().readAhead(KeySpace.HINT, Part.RECORD, page::keys);
         return page;
     }

@@ -284,7 +284,7 @@ public final class ShardRebalancer {
         }
         int activeCount = 0;
         for (PartitionTransfer transfer : List.copyOf(transfers.values())) {
-            if (activeCount < MAX_ACTIVE_TRANSFERS) {
+            if (activeCount < openStore.records().storage().scaled(MAX_ACTIVE_TRANSFERS)) {
                 transfer.advance();
                 activeCount += transfer.isBusy() ? 1 : 0;
             }

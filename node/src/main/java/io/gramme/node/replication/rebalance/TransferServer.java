@@ -116,8 +116,7 @@ final class TransferServer {
                 request.leaf(),
                 request.after(),
                 Math.min(
-                        request.maxBytes(),
-                        isRemote(responder)
+                        openStore.records().storage().scaled(request.maxBytes()), isRemote(responder)
                                 ? RemoteRefill.MAX_PAGE_BYTES
                                 : ports.pacing().stepBytes()));
         long estimatedBytes = estimatePageBytes(openStore, capped);

@@ -261,7 +261,7 @@ final class TransferVerification {
     }
 
     private void addDiffering(PageEntry item) {
-        if (differingKeys.size() < MAX_DIFFERING_KEYS) {
+        if (differingKeys.size() < store.records().storage().scaled(MAX_DIFFERING_KEYS)) {
             differingKeys.add(item);
         } else {
             truncated = true;

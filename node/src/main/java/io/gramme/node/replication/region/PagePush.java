@@ -75,7 +75,7 @@ final class PagePush {
     }
 
     private boolean classifyNext() throws Interrupted {
-        for (int i = 0; i < HASHES_PER_TASK && !differing.isEmpty(); i++) {
+        for (int i = 0; i < contents.scaled(HASHES_PER_TASK) && !differing.isEmpty(); i++) {
             classify(differing.element());
             differing.remove();
         }

@@ -125,7 +125,7 @@ public final class PartitionContents {
                         continue;
                     }
                     boolean sameAsLast = count > 0 && keyHashes[count - 1] == hash;
-                    if (count == AntiEntropyMessage.MAX_KEYS || (count >= PAGE_KEYS && !sameAsLast)) {
+                    if (count == AntiEntropyMessage.MAX_KEYS || (count >= storage.scaled(PAGE_KEYS) && !sameAsLast)) {
                         return toKeyList(keyHashes, versionHashes, count, false);
                     }
                     keyHashes[count] = hash;
@@ -263,5 +263,10 @@ public final class PartitionContents {
 
     public Partitions partitions() {
         return partitions;
+    }
+
+    /** See {@link Storage#scaled}. */
+    public int scaled(int size) {
+        return storage.scaled(size);
     }
 }

@@ -41,7 +41,7 @@ final class PushOperation {
     private void sendNextBatch() {
         List<Candidate> batch = new ArrayList<>();
         long bytes = 0;
-        while (batch.size() < MAX_BATCH && !ready.isEmpty()) {
+        while (batch.size() < exchange.contents.scaled(MAX_BATCH) && !ready.isEmpty()) {
             Candidate next = ready.element();
             if (!batch.isEmpty() && bytes + next.payloadBytes() > MAX_BATCH_BYTES) {
                 break;
@@ -58,7 +58,7 @@ final class PushOperation {
 
     /** Looks up the next keys that the peer lacks. Returns {@code false} if none are left. */
     private boolean findNextKeys() throws Interrupted {
-        while (ready.size() < MAX_BATCH && !remaining.isEmpty()) {
+        while (ready.size() < exchange.contents.scaled(MAX_BATCH) && !remaining.isEmpty()) {
             Push push = remaining.element();
             for (Candidate candidate : exchange.contents.keysOf(exchange.parameters.partition(), push.keyHash())) {
                 if (!push.peerHas(candidate.versionHash())) {

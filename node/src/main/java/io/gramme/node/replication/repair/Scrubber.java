@@ -274,7 +274,7 @@ public final class Scrubber {
                     ? store.storage.scanLeaf(range.partition, leaf)
                     : store.storage.scan(KeySpace.LIVE, range.partition, resumeAfter)) {
                 while (cursor.next() && store.partitions.leaf(cursor.key().hash()) <= leaf) {
-                    if (keys.size() >= RECORDS_PER_STEP || bytes >= BYTES_PER_STEP) {
+                    if (keys.size() >= store.storage.scaled(RECORDS_PER_STEP) || bytes >= BYTES_PER_STEP) {
                         return new Batch(keys, bytes, new Position(leaf, keys.get(keys.size() - 1)));
                     }
                     keys.add(cursor.key());

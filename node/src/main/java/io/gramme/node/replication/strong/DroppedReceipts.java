@@ -58,6 +58,12 @@ final class DroppedReceipts {
     /** The range of each receipt, in the order of their arrival. */
     private final ArrayDeque<Range> arrivals = new ArrayDeque<>();
 
+    private final int capacity;
+
+    DroppedReceipts(int capacity) {
+        this.capacity = capacity;
+    }
+
     /** Keeps what a chosen record has dropped from its base. A record that is not chosen may be on a dead branch. */
     void onChosen(Key key, Receipts base, Receipts chosen, long nowMillis) {
         if (chosen.horizon() > base.horizon() && isRecent(chosen.horizon(), nowMillis)) {
@@ -81,7 +87,7 @@ final class DroppedReceipts {
             Range range = arrivals.element();
             Iterator<Receipt> receipts = range.byFingerprint.values().iterator();
             long oldest = receipts.next().version();
-            if (arrivals.size() <= MAX_RECEIPTS && isRecent(oldest, nowMillis)) {
+            if (arrivals.size() <= capacity && isRecent(oldest, nowMillis)) {
                 return;
             }
             arrivals.remove();

@@ -221,7 +221,7 @@ final class KeyProposer {
         long nowNanos = dependencies.shard().nowNanos();
         List<Queued> deferred = new ArrayList<>();
         batched = new ArrayList<>(Math.min(MAX_BATCH, queue.size()));
-        while (batched.size() < MAX_BATCH && !queue.isEmpty()) {
+        while (batched.size() < dependencies.shard().scaled(MAX_BATCH) && !queue.isEmpty()) {
             Queued entry = queue.remove();
             if (nowNanos - entry.job.deadlineNanos() >= 0
                     || entry.job.deadline().hasPassed()

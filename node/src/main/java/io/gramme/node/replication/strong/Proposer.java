@@ -21,10 +21,11 @@ final class Proposer {
     private final StrongDependencies dependencies;
     private final Map<Integer, StrongBallot> ballots = new HashMap<>();
     private final Map<Key, KeyProposer> keyProposers = new HashMap<>();
-    private final DroppedReceipts droppedReceipts = new DroppedReceipts();
+    private final DroppedReceipts droppedReceipts;
 
     Proposer(StrongDependencies dependencies) {
         this.dependencies = dependencies;
+ this.droppedReceipts = new DroppedReceipts(dependencies.shard().scaled(DroppedReceipts.MAX_RECEIPTS));
     }
 
     /** @param onOutcome called once, possibly within this call */

@@ -57,10 +57,10 @@ final class StrongTombstones {
                 && StrongState.of(stored.record()).ballot().replicaSetsId() == replicaSetsId) {
             return true;
         }
-        if (waiting.size() < MAX_WAITING) {
+        if (waiting.size() < shard.scaled(MAX_WAITING)) {
             waiting.put(key, deleted ? StrongCommand.SETTLE : StrongCommand.GET);
         }
-        if (running < MAX_RUNNING) {
+        if (running < shard.scaled(MAX_RUNNING)) {
             running++;
             shard.ports.timers().schedule(0, this::rewriteNext);
         }

@@ -76,6 +76,11 @@ public interface Storage {
         return Math.min(wantedBytes, maxRecordBytes() / 2);
     }
 
+    /** See {@link KeyGuard#scaled}. */
+    default int scaled(int size) {
+        return guard().scaled(size);
+    }
+
     /** Whether ordinary writes are rejected for lack of space. */
     default boolean isDiskFull() {
         return false;
@@ -175,7 +180,7 @@ public interface Storage {
 
     /** Reads the next keys of a {@link #scan} through {@link Prefetcher#read}. */
     default void scanPage(KeySpace space, int partition, @Nullable Key after, int maxKeys, Consumer<KeyPage> onPage) {
-        prefetcher().read(() -> KeyPage.read(scan(space, partition, after), maxKeys, Long.MAX_VALUE), onPage);
+        prefetcher().read(() -> KeyPage.read(scan(space, partition, after), scaled(maxKeys), Long.MAX_VALUE), onPage);
     }
 
     /**

@@ -15,7 +15,7 @@ class DroppedReceiptsTest {
     private static final long NOW_MILLIS = 1_000_000;
     private static final long FIRST_VERSION = HybridClock.of(NOW_MILLIS);
 
-    private final DroppedReceipts dropped = new DroppedReceipts();
+    private final DroppedReceipts dropped = new DroppedReceipts(DroppedReceipts.MAX_RECEIPTS);
     private Receipts stored = Receipts.withHorizon(0);
     private long changes;
     private long elapsedMillis;

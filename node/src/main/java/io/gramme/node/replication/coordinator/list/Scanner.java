@@ -87,7 +87,7 @@ public final class Scanner {
                 || !shard.trust().allows(scan.partition(), ReplicaUse.REPORT_ABSENCE)) {
             return null;
         }
-        PageBuilder builder = new PageBuilder(scan);
+        PageBuilder builder = new PageBuilder(scan, shard.scaled(MAX_EXAMINED));
         try (Cursor cursor = store.records().storage().scanFrom(KeySpace.LIVE, scan.partition(), scan.fromHash())) {
             boolean more = true;
             while (more && cursor.next()) {
@@ -103,6 +103,7 @@ public final class Scanner {
     /** Accumulates one page. */
     private static final class PageBuilder {
         private final Scan scan;
+ private final int maxExamined;
         private final List<ScanPage.Entry> entries = new ArrayList<>();
         private int examined;
         private int bytes;
@@ -111,8 +112,9 @@ public final class Scanner {
         private long next;
         private boolean hasOmissions;
 
-        PageBuilder(Scan scan) {
-            this.scan = scan;
+        PageBuilder(Scan scan, int maxExamined) {
+ this.scan = scan;
+ this.maxExamined = maxExamined;
         }
 
         /** Returns {@code false} if the page is full and this key starts the next one. */
@@ -120,7 +122,7 @@ public final class Scanner {
             Key key = cursor.key();
             boolean newHash = examined == 0 || key.hash() != lastHash;
             if (newHash
-                    && (entries.size() >= scan.limit() || examined >= MAX_EXAMINED || bytes >= MAX_PAGE_KEY_BYTES)) {
+                    && (entries.size() >= scan.limit() || examined >= maxExamined || bytes >= MAX_PAGE_KEY_BYTES)) {
                 next = key.hash();
                 return false;
             }

@@ -56,7 +56,7 @@ final class PageScan {
     /** Returns {@code null} if the index is unreadable, because the missing keys would appear to be deleted. */
     @Nullable
     NamePage run(NameCursor cursor) {
-        while (work < MAX_WORK) {
+        while (work < storage.scaled(MAX_WORK)) {
             switch (cursor.next()) {
                 case SKIPPED -> work++;
                 case JUMPED -> work += JUMP_WORK;
@@ -154,7 +154,7 @@ final class PageScan {
     /** The first keys that {@link #run} is going to look up, for the prefetcher. */
     List<Key> keysToLookUp(NameCursor cursor) {
         List<Key> keys = new ArrayList<>();
-        while (work < MAX_WORK && keys.size() < limit) {
+        while (work < storage.scaled(MAX_WORK) && keys.size() < limit) {
             NameCursor.Step step = cursor.next();
             if (step == NameCursor.Step.END || step == NameCursor.Step.DAMAGED) {
                 break;
@@ -178,7 +178,7 @@ final class PageScan {
     List<Key> keysToPrefetch(NameCursor cursor) {
         List<Key> keys = new ArrayList<>();
         int visibleCount = 0;
-        while (work < MAX_WORK && bytes < MAX_BYTES && visibleCount < limit) {
+        while (work < storage.scaled(MAX_WORK) && bytes < MAX_BYTES && visibleCount < limit) {
             NameCursor.Step step = cursor.next();
             if (step == NameCursor.Step.END || step == NameCursor.Step.DAMAGED) {
                 break;

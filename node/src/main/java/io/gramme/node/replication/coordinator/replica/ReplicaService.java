@@ -173,11 +173,11 @@ public final class ReplicaService {
 
     private void park(ParkedRequest request) {
         shard.ports.metrics().staleRing();
-        if (parked.size() >= MAX_PARKED) {
+        if (parked.size() >= shard.scaled(MAX_PARKED)) {
             long nowNanos = shard.nowNanos();
             parked.removeIf(entry -> nowNanos - entry.responder.deadlineNanos() >= 0);
         }
-        if (parked.size() >= MAX_PARKED) {
+        if (parked.size() >= shard.scaled(MAX_PARKED)) {
             request.responder.refuse(new NotServed(Refusal.Reason.NOT_READY));
             return;
         }

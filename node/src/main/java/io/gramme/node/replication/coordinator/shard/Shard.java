@@ -104,7 +104,7 @@ public final class Shard {
             ports.timers().schedule(0, task);
             return true;
         }
-        return awaitingRing.size() < MAX_AWAITING_RING && awaitingRing.add(task);
+        return awaitingRing.size() < scaled(MAX_AWAITING_RING) && awaitingRing.add(task);
     }
 
     @Nullable
@@ -131,6 +131,11 @@ public final class Shard {
     /** Returns the secondary indexes of a key's bucket, by name. */
     public Map<String, IndexSpec> indexesOf(Key key) {
         return indexes.apply(key.bucket());
+    }
+
+    /** See {@link io.gramme.node.base.isolation.KeyGuard#scaled}. */
+    public int scaled(int size) {
+        return ports.guard().scaled(size);
     }
 
     /** Every request for a key waits here first, before it checks the ring or any other state. */
@@ -401,7 +406,7 @@ public final class Shard {
 
     /** Admits a read repair: one per key, for a bounded number of keys. */
     public boolean beginRepair(Key key) {
-        return keysUnderRepair.size() < MAX_REPAIRS && keysUnderRepair.add(key);
+        return keysUnderRepair.size() < scaled(MAX_REPAIRS) && keysUnderRepair.add(key);
     }
 
     public void endRepair(Key key) {

@@ -109,7 +109,7 @@ final class FullReads {
         if (read != null && read.store == store && read.epoch.equals(route.epoch())) {
             return read.startMillis;
         }
-        boolean hasCapacity = inFlight.size() < MAX_IN_FLIGHT && !inFlight.contains(key);
+        boolean hasCapacity = inFlight.size() < shard.scaled(MAX_IN_FLIGHT) && !inFlight.contains(key);
         if (hasCapacity && canReadAcrossRegions(route) && isCleanupDue(route, local)) {
             readInBackground(store, route, key);
         }
@@ -126,7 +126,7 @@ final class FullReads {
                 onFailed();
                 return;
             }
-            if (completed.size() == MAX_COMPLETED) {
+            if (completed.size() == shard.scaled(MAX_COMPLETED)) {
                 completed.remove(completed.keySet().iterator().next());
             }
             completed.put(key, result);

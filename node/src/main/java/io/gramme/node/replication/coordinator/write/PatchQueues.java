@@ -113,7 +113,7 @@ final class PatchQueues {
             for (PendingPatch patch : waiting) {
                 if (!patch.hasResponded()) {
                     boolean joinsBatch =
-                            batch.isEmpty() || (batch.size() < MAX_PER_COMMIT && patch.canShareCommit(batch.get(0)));
+                            batch.isEmpty() || (batch.size() < shard.scaled(MAX_PER_COMMIT) && patch.canShareCommit(batch.get(0)));
                     (joinsBatch ? batch : remaining).add(patch);
                 }
             }
