@@ -1,5 +1,7 @@
 package io.gramme.chaos.reach;
 
+import io.gramme.node.base.requests.Counts;
+import java.util.function.Consumer;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.MessageTap;
 import io.gramme.chaos.cluster.RunningNode;
@@ -28,6 +30,11 @@ public final class CoverageCollector {
         return replicas.copiesOf(key).values().stream()
                 .map(ReplicaInspector.Copy::record)
                 .anyMatch(stored -> stored != null && stored.context().covers(record.context()));
+    }
+
+    /** Sets the listener for each event, which is called in the middle of the task that causes it. */
+    public void setListener(Consumer<CoverageEvent> listener) {
+        counts.setListener(listener);
     }
 
     /** Counts an event that is observed outside the nodes. */

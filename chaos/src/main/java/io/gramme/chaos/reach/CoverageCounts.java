@@ -1,5 +1,6 @@
 package io.gramme.chaos.reach;
 
+import java.util.function.Consumer;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -17,7 +18,9 @@ public final class CoverageCounts {
     private final PairCoverage pairs = new PairCoverage();
     private final Set<CoverageEvent> impossible;
 
-    public CoverageCounts() {
+    private Consumer<CoverageEvent> listener = event -> {};
+
+ public CoverageCounts() {
         this(Set.of());
     }
 
@@ -28,7 +31,12 @@ public final class CoverageCounts {
 
     synchronized void count(CoverageEvent event) {
         counts.merge(event, 1L, Long::sum);
-    }
+ listener.accept(event);
+ }
+
+ synchronized void setListener(Consumer<CoverageEvent> newListener) {
+ listener = newListener;
+ }
 
     synchronized void report(CoverageDimension dimension) {
         reported.add(dimension);

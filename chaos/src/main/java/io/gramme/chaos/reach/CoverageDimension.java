@@ -48,6 +48,7 @@ public enum CoverageDimension {
     REGION_ADDITION(CoverageEvent.REGION_ADDED),
     REGION_REMOVAL(CoverageEvent.REGION_REMOVED),
     CRASH,
+ FAULT_AT_EVENT,
     PAUSE,
     NETWORK_PARTITION,
     BAD_LINKS,

@@ -41,7 +41,7 @@ record SimOptions(
                    ./chaos/run sim --plan FILE [--schedules COUNT | --schedule N] [OPTION...]
               --plan FILE      runs a saved plan under 100 schedules, from 0; its file names the one that failed
               --jobs COUNT     runs several seeds or schedules at once
-              --without NAMES  omits tiny-sizes, to measure what they find
+              --without NAMES  omits tiny-sizes, event-faults or both, separated by a comma, to measure what they find
               --save DIR       where the plans of failed runs go; target/failed-plans by default
               --shrink         also saves the smallest plan that it finds for each cause, within 400 runs
               --results FILE   records each verdict; with --resume, continues an interrupted batch

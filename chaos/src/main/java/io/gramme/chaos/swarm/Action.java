@@ -107,6 +107,20 @@ public enum Action {
     CLONE_ENDS(true),
     /** A bit flips in synced data. */
     BIT_FLIP(true),
+    /** A machine crashes or pauses when a later seal of a moving partition is requested or confirmed. */
+    FAULT_AT_SEAL(true),
+    /** The same, when a node has learned that a partition switched to its new replica set. */
+    FAULT_AT_SWITCH(true),
+    /** The same, in a vote on the ring. */
+    FAULT_AT_RING_VOTE(true),
+    /** The same, in a vote on a strong key. */
+    FAULT_AT_STRONG_VOTE(true),
+    /** The same, in a round of a purge. */
+    FAULT_AT_PURGE(true),
+    /** The same, when a segment or a sorted run is installed or deleted. */
+    FAULT_AT_PACK(true),
+    /** The same, when a hint or a former owner's records are handed off. */
+    FAULT_AT_HANDOFF(true),
     /** The machine loses power while a spare runs, or loses its disk and returns as a spare itself. */
     SPARE_OFFERED(true),
     /** The machine returns, and the spare's offer ends. */
@@ -175,6 +189,11 @@ public enum Action {
 
     boolean isTenantOperation() {
         return this == TENANT_REQUEST || this == TENANT_POLICY || this == TENANT_FLOOD;
+    }
+
+    /** Whether this waits for an event, and then injects a fault. */
+    boolean awaitsEvent() {
+        return compareTo(FAULT_AT_SEAL) >= 0 && compareTo(FAULT_AT_HANDOFF) <= 0;
     }
 
     /** Whether this drives all replicas to a limit together. */

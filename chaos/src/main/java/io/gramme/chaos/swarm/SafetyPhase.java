@@ -62,16 +62,8 @@ final class SafetyPhase {
                 return;
             }
             run.enterPhase(step);
-            long waitNanos = startNanos + step.atNanos() - run.loop.nowNanos();
-            if (waitNanos > 0) {
-                run.loop.runFor(Duration.ofNanos(waitNanos));
-            }
-            run.simulation.trace().record("step", step.action().name(), step.number());
-            onFault(step);
-            apply(step);
-            if (step.action() == Action.START) {
-                restartCheck.afterStart(step, this::apply);
-            }
+            run.eventFaults.runUntil(startNanos + step.atNanos(), this::execute);
+ execute(step);
             Randomness random = step.randomness().fork("sdk");
             if (usesSdk && random.nextInt(STEPS_PER_SDK_CALL) == 0) {
                 run.sdk.startCalls(random);
@@ -82,6 +74,20 @@ final class SafetyPhase {
                 checkFeatureLevel();
                 run.inFlightCalls.check();
             }
+        }
+        run.eventFaults.finish(this::execute);
+    }
+
+    private void execute(Step step) {
+        run.simulation.trace().record("step", step.action().name(), step.number());
+        if (step.action().awaitsEvent()) {
+            run.eventFaults.setTrap(step);
+            return;
+        }
+        onFault(step);
+        apply(step);
+        if (step.action() == Action.START) {
+            restartCheck.afterStart(step, this::apply);
         }
     }
 

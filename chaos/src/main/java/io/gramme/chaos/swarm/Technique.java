@@ -4,7 +4,8 @@ import java.util.Locale;
 
 /** A way to search that a run can do without, so that its yield can be measured. Each only adds steps to a plan. */
 public enum Technique {
-    TINY_SIZES;
+    TINY_SIZES,
+ EVENT_FAULTS;
 
     /** The name on the command line. */
     public String optionName() {
@@ -12,6 +13,6 @@ public enum Technique {
     }
 
     boolean adds(Step step) {
-        return step.action() == Action.TINY_SIZES;
+        return this == TINY_SIZES ? step.action() == Action.TINY_SIZES : step.action().awaitsEvent();
     }
 }
