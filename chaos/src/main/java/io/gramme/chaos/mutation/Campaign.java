@@ -1,11 +1,11 @@
 package io.gramme.chaos.mutation;
 
-import java.util.List;
 import io.gramme.chaos.mutation.MutationHarness.InconclusiveException;
 import io.gramme.chaos.mutation.MutationHarness.Mutant;
 import io.gramme.chaos.mutation.MutationHarness.Seeds;
 import io.gramme.chaos.mutation.UnifiedDiff.PatchException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +34,8 @@ final class Campaign {
      */
     MutationResult test(Mutation mutation, @Nullable MutationResult earlier) throws IOException, InterruptedException {
         long seed = earlier == null ? 0 : earlier.lastRun().seed();
-        for (Seeds pinned : seed > 0 ? List.of(seeds.only(seed).withoutTechniques(), seeds.only(seed)) : List.<Seeds>of()) {
+        for (Seeds pinned :
+                seed > 0 ? List.of(seeds.only(seed).withoutTechniques(), seeds.only(seed)) : List.<Seeds>of()) {
             MutationResult result = search(mutation, pinned);
             if (result.isDetected()) {
                 return result;

@@ -181,7 +181,7 @@ final class MutationHarness {
                     seeds.first + "",
                     seeds.last + "",
                     seeds.operations + "",
- seeds.usesTechniques + "");
+                    seeds.usesTechniques + "");
         } else {
             Collections.addAll(command, "io.gramme.chaos.mutation.TestMutationRunMain", detector.target());
         }

@@ -1,6 +1,5 @@
 package io.gramme.chaos.mutation;
 
-import io.gramme.chaos.swarm.PlannedScenario;
 import io.gramme.chaos.run.Scenarios;
 import io.gramme.chaos.sim.Scenario;
 import io.gramme.chaos.sim.Trace;
@@ -24,7 +23,10 @@ public final class MutationRunMain {
             throw new IllegalArgumentException("unknown scenario " + arguments[0]);
         }
         MutationHarness.Seeds seeds = new MutationHarness.Seeds(
-                Long.parseLong(arguments[1]), Long.parseLong(arguments[2]), Integer.parseInt(arguments[3]), Boolean.parseBoolean(arguments[4]));
+                Long.parseLong(arguments[1]),
+                Long.parseLong(arguments[2]),
+                Integer.parseInt(arguments[3]),
+                Boolean.parseBoolean(arguments[4]));
         if (!seeds.usesTechniques() && scenario instanceof PlannedScenario planned) {
             scenario = planned.without(EnumSet.allOf(Technique.class));
         }

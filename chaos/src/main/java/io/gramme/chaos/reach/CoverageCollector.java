@@ -1,7 +1,5 @@
 package io.gramme.chaos.reach;
 
-import io.gramme.node.base.requests.Counts;
-import java.util.function.Consumer;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.MessageTap;
 import io.gramme.chaos.cluster.RunningNode;
@@ -10,6 +8,7 @@ import io.gramme.chaos.sim.SimNode;
 import io.gramme.node.app.NodeMetrics;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.ring.Key;
+import java.util.function.Consumer;
 
 /** Collects the coverage events of one simulated cluster. */
 public final class CoverageCollector {

@@ -1,12 +1,12 @@
 package io.gramme.chaos.reach;
 
-import java.util.function.Consumer;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Counts coverage events. Concurrent runs may add to a shared instance; a run's own is confined to its thread. */
 public final class CoverageCounts {
@@ -20,7 +20,7 @@ public final class CoverageCounts {
 
     private Consumer<CoverageEvent> listener = event -> {};
 
- public CoverageCounts() {
+    public CoverageCounts() {
         this(Set.of());
     }
 
@@ -31,12 +31,12 @@ public final class CoverageCounts {
 
     synchronized void count(CoverageEvent event) {
         counts.merge(event, 1L, Long::sum);
- listener.accept(event);
- }
+        listener.accept(event);
+    }
 
- synchronized void setListener(Consumer<CoverageEvent> newListener) {
- listener = newListener;
- }
+    synchronized void setListener(Consumer<CoverageEvent> newListener) {
+        listener = newListener;
+    }
 
     synchronized void report(CoverageDimension dimension) {
         reported.add(dimension);

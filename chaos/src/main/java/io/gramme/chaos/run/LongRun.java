@@ -1,6 +1,5 @@
 package io.gramme.chaos.run;
 
-
 import io.gramme.chaos.sim.Verdict;
 import io.gramme.chaos.swarm.RunStatistics;
 import io.gramme.chaos.swarm.SwarmPlan;

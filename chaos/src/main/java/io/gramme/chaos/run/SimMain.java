@@ -1,6 +1,5 @@
 package io.gramme.chaos.run;
 
-import io.gramme.chaos.swarm.PlannedScenario;
 import io.gramme.chaos.sim.Scenario;
 import io.gramme.chaos.swarm.PlanFile;
 import io.gramme.chaos.swarm.PlannedScenario;
@@ -28,8 +27,9 @@ public final class SimMain {
         try {
             SimOptions options = SimOptions.parse(arguments, SwarmScenario.NAME);
             Scenario complete = scenarioOf(options);
- Scenario scenario = complete instanceof PlannedScenario planned ? planned.without(options.without()) : complete;
- return new SimRunner(scenario, options, out).run() == 0 ? 0 : 1;
+            Scenario scenario =
+                    complete instanceof PlannedScenario planned ? planned.without(options.without()) : complete;
+            return new SimRunner(scenario, options, out).run() == 0 ? 0 : 1;
         } catch (SimOptions.UsageException e) {
             out.println(e.getMessage());
             out.println(SimOptions.USAGE);

@@ -28,8 +28,8 @@ record SimOptions(
         long lastSeed,
         int operations,
         int jobs,
- Set<Technique> without,
- Output output) {
+        Set<Technique> without,
+        Output output) {
     private static final int MAX_JOBS = 64;
     private static final Set<String> SWITCHES = Set.of("--trace", "--shrink", "--resume");
     private static final List<String> OF_SEEDS = List.of("--seed", "--seeds", "--scenario", "--operations");
@@ -110,7 +110,8 @@ record SimOptions(
             throw new UsageException("--history needs a single seed or schedule, not " + range);
         }
         String scenario = given.getOrDefault("--scenario", defaultScenario);
-        return new SimOptions(scenario, planFile, first, last, operations, (int) jobs, techniques(given.get("--without")), output);
+        return new SimOptions(
+                scenario, planFile, first, last, operations, (int) jobs, techniques(given.get("--without")), output);
     }
 
     private static Map<String, String> byName(List<String> arguments) throws UsageException {
@@ -154,7 +155,9 @@ record SimOptions(
     }
 
     private String withoutOption() {
-        return without.isEmpty() ? "" : without.stream().map(Technique::optionName).collect(Collectors.joining(",", " --without ", ""));
+        return without.isEmpty()
+                ? ""
+                : without.stream().map(Technique::optionName).collect(Collectors.joining(",", " --without ", ""));
     }
 
     private static long parseNumber(String text) throws UsageException {
@@ -172,8 +175,10 @@ record SimOptions(
 
     /** What all runs have in common. */
     String description() {
-        String source = planFile == null ? "scenario " + scenario + ", " + operations + " operations a seed" : "plan " + planFile;
- return source + withoutOption();
+        String source = planFile == null
+                ? "scenario " + scenario + ", " + operations + " operations a seed"
+                : "plan " + planFile;
+        return source + withoutOption();
     }
 
     /** The command that repeats one seed of this run with its trace. */

@@ -146,7 +146,8 @@ public final class SimNode<P> {
         if (simulation.loop().eventName().startsWith(name + "/loop") && !isInspecting()) {
             String callers = StackWalker.getInstance()
                     .walk(frames -> frames.filter(frame -> frame.getClassName().startsWith("io.gramme.")
-                                    && !frame.getClassName().matches(".*\\.(sim|reach|mapdb|log)\\..*|.*\\.ShardStorage"))
+                                    && !frame.getClassName()
+                                            .matches(".*\\.(sim|reach|mapdb|log)\\..*|.*\\.ShardStorage"))
                             .limit(MAX_REPORTED_FRAMES)
                             .map(frame -> frame.getFileName() + ":" + frame.getLineNumber())
                             .collect(Collectors.joining(" < ")));

@@ -253,7 +253,7 @@ public enum Action {
                 && this != START_FEED_CONSUMER
                 && this != BUCKET_CHANGE
                 && this != COMPACT
- && this != TINY_SIZES
+                && this != TINY_SIZES
                 && this != HTTP_CLIENT
                 && this != START_BACKUP
                 && this != DISTURB_BACKUP

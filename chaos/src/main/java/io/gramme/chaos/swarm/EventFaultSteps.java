@@ -20,10 +20,13 @@ final class EventFaultSteps {
         List<Step> steps = new ArrayList<>(plan.steps());
         int number = steps.stream().mapToInt(Step::number).max().orElse(0);
         for (Action action : Action.values()) {
-            List<Step> causes = plan.steps().stream().filter(step -> mayCause(plan, step.action(), action)).toList();
+            List<Step> causes = plan.steps().stream()
+                    .filter(step -> mayCause(plan, step.action(), action))
+                    .toList();
             for (int i = causes.isEmpty() ? 0 : random.nextInt(MAX_PER_EVENT + 1); i > 0; i--) {
                 long atNanos = causes.get(random.nextInt(causes.size())).atNanos();
-                steps.add(new Step(++number, atNanos, action, random.nextInt(plan.shape().nodes()), random.nextLong()));
+                steps.add(new Step(
+                        ++number, atNanos, action, random.nextInt(plan.shape().nodes()), random.nextLong()));
             }
         }
         steps.sort(null);

@@ -144,13 +144,16 @@ final class EventFaults {
     private boolean hasSeenSwitch(int machine) {
         Ring ring = cluster.node(machine).ring();
         Ring before = ring == null ? null : lastRings.put(machine, ring);
-        return ring != null && before != null && ring.ownership().movingCount() < before.ownership().movingCount();
+        return ring != null
+                && before != null
+                && ring.ownership().movingCount() < before.ownership().movingCount();
     }
 
     /** The machine whose task is running, or -1. Machines that the plan did not foresee get no faults. */
     private int runningMachine() {
         for (int i = 0; i < run.plan.shape().nodes() + run.plan.spares(); i++) {
-            if (cluster.machine(i).isRunning() && loop.eventName().startsWith(cluster.machine(i).name() + "/")) {
+            if (cluster.machine(i).isRunning()
+                    && loop.eventName().startsWith(cluster.machine(i).name() + "/")) {
                 return i;
             }
         }

@@ -51,7 +51,7 @@ final class RunContext {
     final LimitFaults limits;
     final FullDisks fullDisks;
     final Spares spares;
- final EventFaults eventFaults;
+    final EventFaults eventFaults;
     private int deadMachine;
     private Object phase = "start";
 
@@ -107,7 +107,7 @@ final class RunContext {
         this.limits = new LimitFaults(this);
         this.fullDisks = new FullDisks(this);
         this.spares = new Spares(this);
- this.eventFaults = new EventFaults(this);
+        this.eventFaults = new EventFaults(this);
         this.http = new HttpClients(cluster, plan.clocksAgree(), oracle::reportProblem, coverage);
         this.tenantChecks = new TenantChecks(this);
         this.tenants = new TenantTraffic(this, tenantChecks);
@@ -119,11 +119,11 @@ final class RunContext {
                 new RecordTap(oracle, key -> SdkClients.owns(key) || HttpClients.owns(key) || TenantTraffic.owns(key));
         MessageTap next = (machine, message) -> {
             tenantChecks.sample();
- eventFaults.onMessage(message);
+            eventFaults.onMessage(message);
             records.onMessage(machine, message);
         };
         coverage.setListener(eventFaults::onEvent);
- cluster.tapMessages(coverage.tap(documents.tap(next), cluster));
+        cluster.tapMessages(coverage.tap(documents.tap(next), cluster));
     }
 
     private void tightenLimitsIfPlanned() {

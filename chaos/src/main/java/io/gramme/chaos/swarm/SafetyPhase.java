@@ -63,7 +63,7 @@ final class SafetyPhase {
             }
             run.enterPhase(step);
             run.eventFaults.runUntil(startNanos + step.atNanos(), this::execute);
- execute(step);
+            execute(step);
             Randomness random = step.randomness().fork("sdk");
             if (usesSdk && random.nextInt(STEPS_PER_SDK_CALL) == 0) {
                 run.sdk.startCalls(random);
@@ -133,7 +133,7 @@ final class SafetyPhase {
             run.faults.apply(step);
             run.ringMonitor.afterFault(step.machine());
         } else if (step.action() != Action.TINY_SIZES) {
- run.workload.apply(step);
+            run.workload.apply(step);
         }
     }
 

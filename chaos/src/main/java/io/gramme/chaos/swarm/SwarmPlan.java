@@ -1,6 +1,5 @@
 package io.gramme.chaos.swarm;
 
-import java.util.Set;
 import io.gramme.chaos.cluster.ClusterShape;
 import io.gramme.chaos.cluster.RegionTopology;
 import io.gramme.chaos.cluster.RetentionPeriods;
@@ -9,6 +8,7 @@ import io.gramme.node.base.runtime.SeededRandomness;
 import io.gramme.ring.FeatureLevel;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -77,7 +77,7 @@ public record SwarmPlan(
         plan = plan.isShort() ? BackupSteps.maybeAddTo(plan) : plan;
         plan = PackedLogs.maybeAddTo(Spares.maybeAddTo(LimitSteps.maybeAddTo(IndexSteps.maybeAddTo(plan))));
         plan = TenantSteps.maybeAddTo(HttpSteps.maybeAddTo(plan));
- return TinySizes.maybeAddTo(EventFaultSteps.maybeAddTo(plan));
+        return TinySizes.maybeAddTo(EventFaultSteps.maybeAddTo(plan));
     }
 
     /** Consumers need a region that survives. */
@@ -116,7 +116,9 @@ public record SwarmPlan(
 
     /** Returns the plan that the same seed has without these techniques. */
     SwarmPlan without(Set<Technique> techniques) {
-        return with(steps.stream().filter(step -> techniques.stream().noneMatch(each -> each.adds(step))).toList());
+        return with(steps.stream()
+                .filter(step -> techniques.stream().noneMatch(each -> each.adds(step)))
+                .toList());
     }
 
     /** Returns a copy that runs the same steps under another schedule. */

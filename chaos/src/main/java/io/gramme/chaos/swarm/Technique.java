@@ -5,7 +5,7 @@ import java.util.Locale;
 /** A way to search that a run can do without, so that its yield can be measured. Each only adds steps to a plan. */
 public enum Technique {
     TINY_SIZES,
- EVENT_FAULTS;
+    EVENT_FAULTS;
 
     /** The name on the command line. */
     public String optionName() {
@@ -13,6 +13,8 @@ public enum Technique {
     }
 
     boolean adds(Step step) {
-        return this == TINY_SIZES ? step.action() == Action.TINY_SIZES : step.action().awaitsEvent();
+        return this == TINY_SIZES
+                ? step.action() == Action.TINY_SIZES
+                : step.action().awaitsEvent();
     }
 }

@@ -102,7 +102,7 @@ class SimMainTest {
                 List.of("--seed", "1", "--schedules", "3"),
                 List.of("--seed", "1", "--plan", "unused"),
                 List.of("--plan", "absent"),
- List.of("--seed", "1", "--without", "luck"),
+                List.of("--seed", "1", "--without", "luck"),
                 List.of("--seeds", "1..2", "--history", "unused"),
                 List.of("--seed", "1", "--scenario", "plays", "--history", "unused"),
                 List.of("--seed", "1", "--scenario", "none"))) {

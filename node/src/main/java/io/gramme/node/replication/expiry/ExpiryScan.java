@@ -66,7 +66,9 @@ final class ExpiryScan {
 
         boolean last = false;
         try (Storage.Cursor cursor = storage.scan(KeySpace.LIVE, partition, lastKey)) {
-            while (headers < storage.scaled(MAX_STEP_HEADERS) && keys.size() < storage.scaled(MAX_STEP_RECORDS) && dueBytes < MAX_STEP_BYTES) {
+            while (headers < storage.scaled(MAX_STEP_HEADERS)
+                    && keys.size() < storage.scaled(MAX_STEP_RECORDS)
+                    && dueBytes < MAX_STEP_BYTES) {
                 if (!cursor.next()) {
                     last = true;
                     break;

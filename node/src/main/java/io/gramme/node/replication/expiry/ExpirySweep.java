@@ -126,7 +126,8 @@ final class ExpirySweep {
                 }
             }
             return new Listing(
-                    keys, storage.scaled(NAMES_PER_SCAN),
+                    keys,
+                    storage.scaled(NAMES_PER_SCAN),
                     new Range(range.partition(), range.names().remainderAfter(cursor.position())));
         }
     }

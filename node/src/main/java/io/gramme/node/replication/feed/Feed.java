@@ -302,7 +302,9 @@ public final class Feed {
         changes.add(change);
         changeBytes += change.valueBytes();
         memory.set(PAGE_COPIES * changeBytes);
-        if (changes.size() >= ports.shard().guard().scaled(MAX_PAGE_CHANGES) || changeBytes >= MAX_PAGE_BYTES || memory.isUnderPressure()) {
+        if (changes.size() >= ports.shard().guard().scaled(MAX_PAGE_CHANGES)
+                || changeBytes >= MAX_PAGE_BYTES
+                || memory.isUnderPressure()) {
             flush();
         }
     }

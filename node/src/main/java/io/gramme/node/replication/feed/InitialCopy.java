@@ -60,7 +60,8 @@ final class InitialCopy {
         }
         ListRequest request = new ListRequest(
                 new Selection.OfBucket(selection.bucket(), selection.prefix(), true),
-                position, ports.shard().guard().scaled(PAGE_KEYS),
+                position,
+                ports.shard().guard().scaled(PAGE_KEYS),
                 ListRequest.Detail.SIZES,
                 ListRequest.MAJORITY,
                 BUDGET_MILLIS,

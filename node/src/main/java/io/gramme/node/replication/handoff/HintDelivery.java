@@ -270,7 +270,8 @@ public final class HintDelivery {
     private KeyPage readPage(DeliveryTarget target) {
         KeyPage page = KeyPage.read(
                 hints.storage().scan(KeySpace.HINT, target.partition(), target.lastKey),
-                hints.storage().scaled(DeliveryWindow.MAX_IN_FLIGHT), PAGE_BYTES);
+                hints.storage().scaled(DeliveryWindow.MAX_IN_FLIGHT),
+                PAGE_BYTES);
         prefetcher().readAhead(KeySpace.HINT, Part.RECORD, page::keys);
         return page;
     }

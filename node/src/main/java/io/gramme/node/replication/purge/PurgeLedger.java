@@ -232,7 +232,8 @@ public final class PurgeLedger implements LedgerLookup {
                 if (cursor.header().expiryMillis() <= cutoffMillis) {
                     expired.add(new Expired(cursor.key(), cursor.header().hlc()));
                 }
-                if (++scanned == storage.scaled(MAX_SCANNED_PER_STEP) || expired.size() == storage.scaled(MAX_EXPIRED_PER_STEP)) {
+                if (++scanned == storage.scaled(MAX_SCANNED_PER_STEP)
+                        || expired.size() == storage.scaled(MAX_EXPIRED_PER_STEP)) {
                     return new Page(expired, scanned, cursor.key());
                 }
             }

@@ -67,7 +67,9 @@ final class PurgeScan {
         int examined = 0;
         int reads = 0;
         try (Cursor cursor = records.storage().scan(KeySpace.LIVE, partition, lastKey)) {
-            while (examined < records.storage().scaled(MAX_HEADERS_PER_STEP) && reads < records.storage().scaled(MAX_READS_PER_STEP) && !isFull()) {
+            while (examined < records.storage().scaled(MAX_HEADERS_PER_STEP)
+                    && reads < records.storage().scaled(MAX_READS_PER_STEP)
+                    && !isFull()) {
                 if (!cursor.next()) {
                     finished = true;
                     break;

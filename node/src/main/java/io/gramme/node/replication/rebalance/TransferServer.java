@@ -116,7 +116,8 @@ final class TransferServer {
                 request.leaf(),
                 request.after(),
                 Math.min(
-                        openStore.records().storage().scaled(request.maxBytes()), isRemote(responder)
+                        openStore.records().storage().scaled(request.maxBytes()),
+                        isRemote(responder)
                                 ? RemoteRefill.MAX_PAGE_BYTES
                                 : ports.pacing().stepBytes()));
         long estimatedBytes = estimatePageBytes(openStore, capped);

@@ -25,7 +25,7 @@ final class Proposer {
 
     Proposer(StrongDependencies dependencies) {
         this.dependencies = dependencies;
- this.droppedReceipts = new DroppedReceipts(dependencies.shard().scaled(DroppedReceipts.MAX_RECEIPTS));
+        this.droppedReceipts = new DroppedReceipts(dependencies.shard().scaled(DroppedReceipts.MAX_RECEIPTS));
     }
 
     /** @param onOutcome called once, possibly within this call */

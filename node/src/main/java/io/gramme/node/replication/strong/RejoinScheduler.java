@@ -107,7 +107,9 @@ final class RejoinScheduler {
     private void startDue() {
         Ring ring = dependencies.shard().ports.views().current().ring();
         boolean handover = ring != null && ring.regions().homeChange().isPending();
-        while (!stopped && running.size() < dependencies.shard().scaled(handover ? MAX_RUNNING_IN_HANDOVER : MAX_RUNNING) && !due.isEmpty()) {
+        while (!stopped
+                && running.size() < dependencies.shard().scaled(handover ? MAX_RUNNING_IN_HANDOVER : MAX_RUNNING)
+                && !due.isEmpty()) {
             int partition = due.remove();
             if (!running.contains(partition)) {
                 start(partition, 0);

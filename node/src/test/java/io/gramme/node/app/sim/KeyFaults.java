@@ -10,7 +10,7 @@ import java.util.function.IntUnaryOperator;
 public final class KeyFaults implements ShardGuard.Probe {
     private BiPredicate<Work, Key> fails = (work, key) -> false;
     private IntUnaryOperator scale = size -> size;
- private long thrown;
+    private long thrown;
 
     private static final class Injected extends RuntimeException {
         private static final long serialVersionUID = 1;

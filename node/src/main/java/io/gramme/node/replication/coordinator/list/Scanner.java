@@ -103,7 +103,7 @@ public final class Scanner {
     /** Accumulates one page. */
     private static final class PageBuilder {
         private final Scan scan;
- private final int maxExamined;
+        private final int maxExamined;
         private final List<ScanPage.Entry> entries = new ArrayList<>();
         private int examined;
         private int bytes;
@@ -113,16 +113,15 @@ public final class Scanner {
         private boolean hasOmissions;
 
         PageBuilder(Scan scan, int maxExamined) {
- this.scan = scan;
- this.maxExamined = maxExamined;
+            this.scan = scan;
+            this.maxExamined = maxExamined;
         }
 
         /** Returns {@code false} if the page is full and this key starts the next one. */
         boolean tryAdd(Cursor cursor) {
             Key key = cursor.key();
             boolean newHash = examined == 0 || key.hash() != lastHash;
-            if (newHash
-                    && (entries.size() >= scan.limit() || examined >= maxExamined || bytes >= MAX_PAGE_KEY_BYTES)) {
+            if (newHash && (entries.size() >= scan.limit() || examined >= maxExamined || bytes >= MAX_PAGE_KEY_BYTES)) {
                 next = key.hash();
                 return false;
             }

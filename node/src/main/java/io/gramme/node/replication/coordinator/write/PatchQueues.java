@@ -112,8 +112,8 @@ final class PatchQueues {
             List<PendingPatch> remaining = new ArrayList<>();
             for (PendingPatch patch : waiting) {
                 if (!patch.hasResponded()) {
-                    boolean joinsBatch =
-                            batch.isEmpty() || (batch.size() < shard.scaled(MAX_PER_COMMIT) && patch.canShareCommit(batch.get(0)));
+                    boolean joinsBatch = batch.isEmpty()
+                            || (batch.size() < shard.scaled(MAX_PER_COMMIT) && patch.canShareCommit(batch.get(0)));
                     (joinsBatch ? batch : remaining).add(patch);
                 }
             }
