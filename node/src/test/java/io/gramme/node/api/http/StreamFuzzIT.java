@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Hostile input and clients on real client streams must not stop a node, block other clients or leak resources. */
@@ -122,22 +124,32 @@ class StreamFuzzIT {
                         .anyMatch(line -> line.endsWith(" 1") || line.endsWith(" 1.0")));
     }
 
-    /** The client requests 100 MB and reads nothing. */
-    @Test
-    void aStalledReaderDoesNotBlockOtherClients() throws Exception {
-        RawHttp.once(NODES.dataPort(), "PUT", "/v1/kv/fuzz/large", Map.of(), new byte[1 << 20]);
+    /** The client reads nothing at first. If it has made memory tight, the node may disconnect it after a second. */
+    @ParameterizedTest
+    @CsvSource({"100, true", "5, false"})
+    void aStalledReaderDoesNotBlockOtherClients(int megabytes, boolean isTight) throws Exception {
+        String path = "/v1/kv/fuzz/large" + megabytes;
+ RawHttp.once(NODES.dataPort(), "PUT", path, Map.of(), new byte[1 << 20]);
         try (RawStream slow = new RawStream(RawStream.connectPlain(NODES.dataPort(), 4_096), "", new byte[0]);
                 RawStream other = new RawStream(NODES.dataPort())) {
-            for (int id = 1; id <= 100; id++) {
-                slow.send(RawStream.request(id, "GET", "/v1/kv/fuzz/large", ""));
+            for (int id = 1; id <= megabytes; id++) {
+                slow.send(RawStream.request(id, "GET", path, ""));
             }
             for (int i = 0; i < 50; i++) {
                 assertThat(other.call("GET", "/v1/kv/fuzz/none", "").status()).isEqualTo(404);
             }
             // The client finally reads, and receives every response.
             int succeeded = 0;
-            for (int id = 1; id <= 100; id++) {
-                Frame.Response response = (Frame.Response) slow.await(Frame.Response.class::isInstance);
+            for (int id = 1; id <= megabytes; id++) {
+                Frame frame = slow.next();
+                while (frame != null && !(frame instanceof Frame.Response)) {
+                    frame = slow.next();
+                }
+                if (frame == null && isTight) {
+                    return;
+                }
+                Frame.Response response = (Frame.Response) frame;
+                assertThat(response).as("response %d", id).isNotNull();
                 assertThat(response.status()).isIn(200, 503);
                 succeeded += response.status() == 200 ? 1 : 0;
             }
