@@ -162,7 +162,9 @@ class LauncherIT {
         "backup -o json verify, 300, 128, false",
         "backup export cart, 1280, 1024, false",
         "backup status, 16384, 256, true",
-        "export backup, 16384, 256, false", "-q import orders.csv, 16384, 256, false", "list backup, 16384, 256, true"
+        "export backup, 16384, 256, false",
+        "-q import orders.csv, 16384, 256, false",
+        "list backup, 16384, 256, true"
     })
     void givesLongCommandsTheOptimizingCompilerAndBackupsALargerHeap(
             String arguments, long machineMiB, int heapMiB, boolean shortLived) throws Exception {

@@ -47,7 +47,7 @@ final class SpareScenario implements AutoCloseable {
     }
 
     static void run(BenchmarkRun run) throws IOException, InterruptedException {
-        NodeUsage.requireDiskSpace(8 * run.builds.size() * run.dataBytes());
+        NodeUsage.requireDiskSpace(8L * run.builds.size() * run.dataBytes());
         List<SpareScenario> sides = new ArrayList<>();
         try {
             double capacity = Double.MAX_VALUE;

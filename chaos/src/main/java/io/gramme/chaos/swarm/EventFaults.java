@@ -161,14 +161,13 @@ final class EventFaults {
     }
 
     private void spring(@Nullable Action awaiting, int machine) {
-        for (Trap trap : traps) {
-            if (trap.step.action() == awaiting) {
-                if (trap.eventsToSkip-- == 0) {
-                    traps.remove(trap);
-                    queueFault(trap, machine);
-                }
-                return;
-            }
+        Trap trap = traps.stream()
+                .filter(set -> set.step.action() == awaiting)
+                .findFirst()
+                .orElse(null);
+        if (trap != null && trap.eventsToSkip-- == 0) {
+            traps.remove(trap);
+            queueFault(trap, machine);
         }
     }
 

@@ -63,7 +63,7 @@ public final class ProgressBar implements AutoCloseable {
     public void follow(LongSupplier done, LongSupplier total) {
         setLine(() -> {
             long count = done.getAsLong();
-            return formatLine(label, unit, count, total.getAsLong(), rate(count), isVisible());
+            return formatLine(count, total.getAsLong(), rate(count), isVisible());
         });
     }
 
@@ -125,7 +125,7 @@ public final class ProgressBar implements AutoCloseable {
     }
 
     /** Without a total, the line has only count and rate. The cells take the room that a narrow terminal has left. */
-    static String formatLine(String label, String unit, long done, long total, double perSecond, boolean withCells) {
+    String formatLine(long done, long total, double perSecond, boolean withCells) {
         String speed =
                 (Double.isNaN(perSecond) ? "-" : String.format(Locale.ROOT, "%,.0f", perSecond)) + " " + unit + "/s";
         if (total <= 0) {

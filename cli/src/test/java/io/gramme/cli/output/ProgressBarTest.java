@@ -39,9 +39,9 @@ class ProgressBarTest {
 
     @Test
     void fitsANarrowTerminalAndShowsNoRateAtFirst() {
-        assertThat(ProgressBar.formatLine("import", "KiB", 50, 200, 25, true))
+        assertThat(new ProgressBar(console, "import", "KiB").formatLine(50, 200, 25, true))
                 .isEqualTo("import  ██████░░░░░░░░░░░░░░░░░░ 25%  50/200  25 KiB/s  ETA 0:06");
-        assertThat(ProgressBar.formatLine("export orders", "keys", 25_000_000, 100_000_000, 10_000, true))
+        assertThat(new ProgressBar(console, "export orders", "keys").formatLine(25_000_000, 100_000_000, 10_000, true))
                 .hasSizeLessThan(80)
                 .endsWith("ETA 2:05:00");
 

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Hostile input and clients on real client streams must not stop a node, block other clients or leak resources. */
 class StreamFuzzIT {
@@ -129,7 +129,7 @@ class StreamFuzzIT {
     @CsvSource({"100, true", "5, false"})
     void aStalledReaderDoesNotBlockOtherClients(int megabytes, boolean isTight) throws Exception {
         String path = "/v1/kv/fuzz/large" + megabytes;
- RawHttp.once(NODES.dataPort(), "PUT", path, Map.of(), new byte[1 << 20]);
+        RawHttp.once(NODES.dataPort(), "PUT", path, Map.of(), new byte[1 << 20]);
         try (RawStream slow = new RawStream(RawStream.connectPlain(NODES.dataPort(), 4_096), "", new byte[0]);
                 RawStream other = new RawStream(NODES.dataPort())) {
             for (int id = 1; id <= megabytes; id++) {
