@@ -71,7 +71,7 @@ class ArchitectureTest {
             repair: causality tree ring storage transport membership background restore isolation runtime metrics
             rebalance: causality tree ring storage transport membership topology background restore isolation runtime metrics
             strong: causality ring storage transport membership buckets coordinator admission requests isolation runtime metrics
-            feed: causality gossip ring storage transport membership buckets coordinator admission background requests runtime metrics
+            feed: causality gossip ring storage transport membership buckets coordinator admission background requests runtime metrics isolation
             region: causality tree ring storage transport membership topology coordinator handoff purge restore repair admission isolation runtime metrics
             snapshot: causality document ring storage membership buckets topology background handoff runtime
             audit: runtime

@@ -95,8 +95,8 @@ final class GrowthScenario {
             time("back up", keys, node, () -> agent.beginCopy().awaitSeconds());
             agent.switchOff();
         }
-        time("compact", keys, node, () -> cluster.cli().run("node compact " + node.name()));
-        addNode(NodeUsage.diskBytes(node), cluster.metric(node, "gramme_storage_logical_bytes"));
+        addNode(cluster.metric(node, "gramme_storage_logical_bytes")
+                + cluster.metric(node, "gramme_storage_bytes{kind=\"index\"}"));
     }
 
     /** The default throttle would set the speed of most steps, and hide their growth. */
@@ -149,12 +149,11 @@ final class GrowthScenario {
                 }));
     }
 
-    /** The second node receives half of the keys. Its volume is a tmpfs, a quarter larger than they are packed. */
-    private void addNode(long packedBytes, long unpackedBytes) throws Exception {
+    /** The second node receives half of the keys. Its volume is a tmpfs, with 0.7 of their uncompressed size. */
+    private void addNode(long unpackedBytes) throws Exception {
         RealNode second = configure(NodeUsage.prepare(cluster.nodes.more("n2"), cluster.build.home()));
-        long volumeBytes = packedBytes / 2 * 5 / 4 + ((long) run.intOption("headroom-mb") << 20);
-        add("records without compression, MB", unpackedBytes / BenchmarkRun.MB);
-        add("data directory after compaction, MB", packedBytes / BenchmarkRun.MB);
+        long volumeBytes = unpackedBytes / 2 * 7 / 10 + ((long) run.intOption("headroom-mb") << 20);
+        add("records and index without compression, MB", unpackedBytes / BenchmarkRun.MB);
         add("volume of the second node, MB", volumeBytes / BenchmarkRun.MB);
         String volume = Files.createDirectories(second.dataDirectory()).toString();
         NodeUsage.run("mount", "-t", "tmpfs", "-o", "size=" + volumeBytes, "tmpfs", volume);

@@ -2,7 +2,7 @@ package io.gramme.node.cluster.backup;
 
 import io.gramme.gossip.Announcement;
 import io.gramme.node.base.admission.Deadline;
-import io.gramme.node.base.background.Pace;
+import io.gramme.node.base.runtime.Pace;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.backup.BackupEntry.Damage;
 import io.gramme.node.cluster.backup.BackupEntry.Progress;

@@ -2,8 +2,8 @@ package io.gramme.node.replication.find;
 
 import io.gramme.node.base.admission.BucketShare;
 import io.gramme.node.base.admission.FairSlots;
-import io.gramme.node.base.background.Pace;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
+import io.gramme.node.base.runtime.Pace;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.replication.coordinator.BucketRefusals;

@@ -1,6 +1,6 @@
 package io.gramme.node.store.storage;
 
-import io.gramme.node.base.background.Pace;
+import io.gramme.node.base.runtime.Pace;
 import io.gramme.node.store.terms.IndexSpec;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -22,7 +22,7 @@ import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.node.ValueNode;
 import io.gramme.common.text.JsonSyntax;
 import io.gramme.common.text.TextDecoding;
-import io.gramme.node.base.background.Pace;
+import io.gramme.node.base.runtime.Pace;
 import io.gramme.ring.Key;
 import java.io.IOException;
 import java.io.Reader;

@@ -1,6 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
-import io.gramme.node.base.background.Pace;
+import io.gramme.node.base.runtime.Pace;
 import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.KeyNames;
 import io.gramme.node.store.storage.KeySpace;

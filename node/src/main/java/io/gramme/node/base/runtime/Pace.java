@@ -1,4 +1,4 @@
-package io.gramme.node.base.background;
+package io.gramme.node.base.runtime;
 
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package io.gramme.node.base.background;
+package io.gramme.node.base.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
