@@ -93,4 +93,9 @@ final class Fault {
                         step.path("replace").asText(), step.path("with").asText())
                 : text;
     }
+
+    /** Undoes the last {@link #claim}. */
+    synchronized void rearm() {
+        remaining++;
+    }
 }

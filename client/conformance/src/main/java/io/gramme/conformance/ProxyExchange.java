@@ -47,6 +47,13 @@ record ProxyExchange(FaultProxy proxy, Request request, OutputStream out) {
             default -> true;
         };
         Response response = forwardsFirst ? fetch(editedRequest(fault)) : new Response(0, Map.of(), "");
+        if (fault.action == Fault.Action.DROP_RESPONSE
+                && (response.status == 408 || response.status == 503 || response.status == 504)) {
+            // The case expects that the request took effect, which a busy node's refusal leaves to the next attempt.
+            fault.rearm();
+            write(response);
+            return;
+        }
         Request copy = request.toNode((request.node() + 1) % proxy.authorities().size());
         fault.onFired();
         switch (fault.action) {
