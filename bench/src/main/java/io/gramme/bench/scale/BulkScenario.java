@@ -118,6 +118,7 @@ final class BulkScenario {
         }
     }
 
+    /** With its default of 512 batches in flight, cqlsh overloads a small, cold cluster and gives up. */
     private void copyIntoCassandra() throws IOException, InterruptedException {
         try (ExternalCluster cassandra = ExternalCluster.startCassandra("periodic", "1g")) {
             String table = "CREATE TABLE bulk.orders (" + String.join(" text, ", columns) + " text, PRIMARY KEY (id))";
@@ -129,7 +130,8 @@ final class BulkScenario {
             String output = cql(
                     cassandra,
                     "CONSISTENCY QUORUM; COPY bulk.orders (" + String.join(",", columns) + ") FROM '" + csv
-                            + "' WITH HEADER = true AND ERRFILE = '" + directory.resolve("errors") + "'");
+                            + "' WITH HEADER = true AND MAXINFLIGHTMESSAGES = 16 AND MAXATTEMPTS = 20 AND ERRFILE = '"
+                            + directory.resolve("errors") + "'");
             if (!output.contains(keys + " rows imported") || output.contains("given up")) {
                 throw new AssertionError(
                         "COPY FROM is incomplete: " + output.substring(Math.max(0, output.length() - 2_000)));

@@ -65,6 +65,8 @@ final class SpareScenario implements AutoCloseable {
             for (int round = 0; round < run.intOption("rounds"); round++) {
                 for (SpareScenario side : sides) {
                     side.cluster.nodes.heal();
+                    // After a pause, a node refuses changes for up to two seconds.
+                    TimeUnit.SECONDS.sleep(3);
                     side.round(capacity);
                     side.cluster.nodes.nodes().forEach(RealNode::pause);
                 }
