@@ -281,7 +281,7 @@ class RealCliIT {
             lines.append("{\"bucket\":\"many\",\"key\":\"k").append(i).append("\",\"text\":\"v\"}\n");
         }
         Files.writeString(file, lines);
-        String progressOutput = killAfterCheckpoint("import", file.toString());
+        String progressOutput = killAfterCheckpoint("import", file.toString(), "--outstanding=16");
         assertThat(progressOutput).contains("import ").contains("records/s").contains("ETA");
         InProcessCli.Result resumedImport = run("import", file.toString(), "--timeout", "20s");
         assertThat(resumedImport.code()).as(resumedImport.toString()).isZero();
