@@ -140,13 +140,18 @@ final class BulkScenario {
         }
     }
 
-    private String cql(ExternalCluster cassandra, String statements) throws IOException, InterruptedException {
-        return NodeUsage.run(
-                run.options.text("cqlsh"),
-                "--request-timeout=60",
-                "-e",
-                statements,
-                "127.0.0.1",
-                Integer.toString(cassandra.port));
+    /** Returns the output even after a failure, because cqlsh also reports one for rows that a retry has stored. */
+    private String cql(ExternalCluster cassandra, String statements) throws InterruptedException {
+        try {
+            return NodeUsage.run(
+                    run.options.text("cqlsh"),
+                    "--request-timeout=60",
+                    "-e",
+                    statements,
+                    "127.0.0.1",
+                    Integer.toString(cassandra.port));
+        } catch (IOException failure) {
+            return String.valueOf(failure.getMessage());
+        }
     }
 }
