@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Measures index builds and a backup's first copy on idle and on serving nodes, and what they cost the clients. */
+/** Measures index builds and a backup's first copy on idle and on serving nodes, and their cost to clients. */
 final class SpareScenario implements AutoCloseable {
     static final String DEFAULTS = "keys=200000 value-bytes=1000 warm=60 rounds=3 seconds=8";
 
-    /** What the budget charges for a small key, from which the rates are calculated. */
+    /** The budget's charge for a small key, from which the rates are calculated. */
     private static final Map<String, Integer> BYTES_PER_KEY = Map.of("index", 3 * 4_096, "feed", 8_192);
 
     private final BenchmarkRun run;

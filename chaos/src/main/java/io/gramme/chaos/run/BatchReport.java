@@ -42,7 +42,7 @@ final class BatchReport {
     }
 
     /**
-     * @param unit what varies between the runs: "seed" or "schedule"
+     * @param unit the input that varies between the runs: "seed" or "schedule"
      * @param cpuPerRun the mean CPU time of a run, or zero if it is unknown
      */
     List<String> lines(String unit, Duration cpuPerRun) {

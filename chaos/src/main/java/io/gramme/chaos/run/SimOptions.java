@@ -168,12 +168,12 @@ record SimOptions(
         }
     }
 
-    /** What varies between the runs. */
+    /** The input that varies between the runs. */
     String unit() {
         return planFile == null ? "seed" : "schedule";
     }
 
-    /** What all runs have in common. */
+    /** The input that all runs share. */
     String description() {
         String source = planFile == null
                 ? "scenario " + scenario + ", " + operations + " operations a seed"

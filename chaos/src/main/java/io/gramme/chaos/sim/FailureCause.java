@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reduces the description of a problem to what does not depend on the run: the place in the code if it names one, and
+ * Reduces a problem's description to the part that is the same in every run: the place in the code if it names one, and
  * otherwise its first words without keys, nodes, numbers and times. This is a heuristic. One fault can violate several
  * checks, and several faults can violate one.
  */

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Writes the records of a plan, with bounds on the records and bytes in flight. A {@link RejectedRecord} is reported
  * and passed over. Any other failure ends the import, which can later resume after the last contiguous stored record.
  *
- * <p>Most records create a new key, which a batch does in one attempt. Whatever it leaves unsettled continues with
+ * <p>Most records create a new key, which a batch does in one attempt. An unsettled record continues with
  * single requests, which alone retry, compare and report failures.
  */
 final class ImportRun {

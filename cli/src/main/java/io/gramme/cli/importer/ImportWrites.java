@@ -87,7 +87,7 @@ final class ImportWrites {
         }
     }
 
-    /** What a batch has achieved for a line. */
+    /** A line's outcome in a batch. */
     enum Batched {
         NOTHING,
         /** The batch may have stored the value, or may still do so. */

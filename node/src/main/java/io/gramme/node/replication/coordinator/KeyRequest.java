@@ -21,7 +21,7 @@ public interface KeyRequest<R> {
         return operation() == Operation.FEED;
     }
 
-    /** What the request needs from the local store. */
+    /** The part of the local store that the request needs. */
     default Prefetcher.Part storedPart() {
         return Prefetcher.Part.RECORD;
     }
