@@ -9,8 +9,6 @@ import io.gramme.cli.api.PrintableName;
 import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ShellQuoting;
-import io.gramme.cli.output.Json;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -122,22 +120,19 @@ record IndexProbe(CliContext cli, String bucket, String index) {
 
     /** Returns the top-level fields as arguments of {@code index create}; none if the value is not a JSON object. */
     private static String formatFields(JsonNode sibling) {
-        try {
-            JsonNode value =
-                    sibling.has("text") ? Json.read(sibling.path("text").asText()) : sibling.path("value");
-            return value.propertyStream()
-                    .limit(MAX_SAMPLE_FIELDS)
-                    .map(field -> "/" + field.getKey().replace("~", "~0").replace("/", "~1"))
-                    .map(ShellQuoting::quoteIfNeeded)
-                    .collect(Collectors.joining(" "));
-        } catch (IOException notJson) {
-            return "";
-        }
+        String text = SiblingText.of(sibling)
+                .map(SiblingText::text)
+                .filter(JsonText::isValid)
+                .orElse("");
+        return JsonText.members(text.strip()).keySet().stream()
+                .limit(MAX_SAMPLE_FIELDS)
+                .map(field -> ShellQuoting.quoteIfNeeded(JsonText.pointerTo(field)))
+                .collect(Collectors.joining(" "));
     }
 
     private JsonNode get(String path) {
         try {
-            return cli.send(CliRequest.get(path)).json();
+            return cli.send(CliRequest.get(path)).storedJson();
         } catch (CommandFailure unavailable) {
             return MissingNode.getInstance();
         }

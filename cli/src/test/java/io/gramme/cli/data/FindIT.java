@@ -222,4 +222,14 @@ class FindIT {
 
         assertThat(find("--timeout", "9s").err()).contains("overloaded");
     }
+
+    @Test
+    void probesAnIndexWhoseNumbersHaveAnyExponent() {
+        node.on("PUT /v1/indexes/b/i", 201, Map.of(), "{\"state\":\"ready\",\"fields\":[\"/x\",\"/y\"]}")
+                .on(FIND, 200, Map.of(), "{\"rows\":[{\"key\":\"a\",\"term\":[7e98765432109,null]}]}")
+                .on("GET /v1/kv/b", 200, Map.of(), "{\"keys\":[{\"siblings\":[{\"value\":{\"x\":7e98765432109}}]}]}");
+        Result result = InProcessCli.run(List.of("index", "create", "b", "i", "/x", "/y", "-e", node.address()));
+        assertThat(result.err()).contains("one value has these fields: /x").doesNotContain("internal error");
+        assertThat(result.code()).isZero();
+    }
 }
