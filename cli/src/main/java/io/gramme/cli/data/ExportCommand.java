@@ -9,6 +9,7 @@ import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ShutdownHook;
 import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
@@ -111,6 +112,10 @@ public final class ExportCommand implements Callable<Integer> {
             records.format = name.matches(".*csv(\\.gz)?") ? RecordOptions.Format.csv : RecordOptions.Format.tsv;
         }
         boolean isResumable = !records.isRequested();
+        if (isResumable && name.matches(".*\\.(jsonl|xlsx?|ods|parquet)(\\.gz)?")) {
+            String advice = "for other programs, pass --records jsonl, or write a .csv file";
+            cli.console().warn(file + " gets the export format, for gramme import; " + advice);
+        }
         if (file == null || name.equals("-")) {
             inspectBucket();
             export(cli.console().out(), new Properties());
@@ -140,6 +145,12 @@ public final class ExportCommand implements Callable<Integer> {
         if (Files.exists(output.target()) && !cli.yes) {
             throw new CommandFailure(ExitCodes.ERROR, file + " already exists", "use -y to overwrite it");
         }
+        if (Files.isRegularFile(output.target()) && Files.size(output.target()) > 0 && isUnknownBucket()) {
+            throw new CommandFailure(
+                    ExitCodes.NOT_FOUND,
+                    "the bucket " + bucket + " has neither keys nor settings, so " + file + " is unchanged",
+                    "check the bucket's name; to get an empty export, delete the file first");
+        }
         inspectBucket();
         if (!saved.isEmpty() && Boolean.parseBoolean(saved.getProperty("withItems")) != withItems) {
             cli.console()
@@ -147,7 +158,12 @@ public final class ExportCommand implements Callable<Integer> {
                             + " items");
             saved.clear();
         }
-        try (OutputStream out = output.openAt(countIn(saved, "bytes"))) {
+        String advice = "to " + (checkpoint == null ? "start over" : "resume") + ", run the command again";
+        String warning = "the incomplete export is in " + output.partial() + "; " + advice;
+        ShutdownHook hook =
+                new ShutdownHook("report-export", () -> cli.console().warn(warning));
+        try (hook;
+                OutputStream out = output.openAt(countIn(saved, "bytes"))) {
             OutputStream encoded = compress ? new GzipMembers(out) : out;
             export(encoded, saved);
             encoded.flush();
@@ -161,6 +177,27 @@ public final class ExportCommand implements Callable<Integer> {
             checkpoint.delete();
         }
         return reportResult();
+    }
+
+    /** Whether the bucket has no settings and no keys of any kind, as if its name were misspelt. */
+    private boolean isUnknownBucket() {
+        try {
+            Pager.Scope plain = ItemsProbe.supportsItems(cli, bucket) ? Pager.Scope.PLAIN_AND_ITEMS : Pager.Scope.PLAIN;
+            for (Pager.Scope scope : List.of(plain, Pager.Scope.STRONG_IF_SUPPORTED)) {
+                Pager pager = Pager.ofKeys(cli, bucket, null, false, scope);
+                if (pager.findsKey() || !pager.isCoverageFull()) {
+                    return false;
+                }
+            }
+        } catch (CommandFailure failure) {
+            // The export reports the failure if it needs these keys.
+            return false;
+        }
+        CliResponse settings = cli.send(CliRequest.get(DocumentSupport.settingsPath(bucket)));
+        ObjectNode values = settings.isSuccess() && settings.json() instanceof ObjectNode json ? json : Json.object();
+        return values.remove(List.of("bucket", "bucketBase64", "n"))
+                .valueStream()
+                .allMatch(JsonNode::isNull);
     }
 
     private void inspectBucket() {

@@ -84,11 +84,16 @@ public final class Pager {
 
     /** Whether a bucket has a plain key. */
     public static boolean hasKeys(CliContext cli, String bucket) {
-        Pager pager = ofKeys(cli, bucket, null, false, Scope.PLAIN).from(null, 1);
-        while (pager.hasNext() && pager.next().isEmpty()) {
+        return ofKeys(cli, bucket, null, false, Scope.PLAIN).findsKey();
+    }
+
+    /** Reads pages until one has an entry, and returns whether one did. */
+    boolean findsKey() {
+        remaining = 1;
+        while (hasNext() && next().isEmpty()) {
             // Later partitions may have keys.
         }
-        return pager.remaining < 1;
+        return remaining < 1;
     }
 
     public static String keysPath(String bucket, boolean strong) {

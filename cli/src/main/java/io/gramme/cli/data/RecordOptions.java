@@ -34,11 +34,17 @@ final class RecordOptions {
             description = "Omits the apostrophe before text that a spreadsheet would run as a formula.")
     boolean keepFormulas;
 
+    @Option(names = "--bom", description = "Starts a table with the byte order mark that Excel needs to read UTF-8.")
+    boolean bom;
+
     /** Whether the command must write bare records. Fails if the options are incomplete. */
     boolean isRequested() {
         if (format == null && (keepFormulas || !fields.isEmpty())) {
             throw CommandFailure.usage(
                     (keepFormulas ? "--keep-formulas" : "--fields") + " needs --records csv, tsv or jsonl");
+        }
+        if (bom && (format == null || format == Format.jsonl)) {
+            throw CommandFailure.usage("--bom needs --records csv or tsv");
         }
         return format != null;
     }
@@ -47,6 +53,7 @@ final class RecordOptions {
     String toCliArguments() {
         return (format == null ? "" : " --records " + format)
                 + (fields.isEmpty() ? "" : ShellQuoting.formatOption("--fields", String.join(",", fields)))
-                + (keepFormulas ? " --keep-formulas" : "");
+                + (keepFormulas ? " --keep-formulas" : "")
+                + (bom ? " --bom" : "");
     }
 }

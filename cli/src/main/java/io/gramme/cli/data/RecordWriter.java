@@ -82,6 +82,7 @@ final class RecordWriter implements Closeable {
             table = null;
             return;
         }
+        out.write(options.bom ? "\ufeff" : "");
         table = new CsvFactory()
                 .enable(CsvGenerator.Feature.ALWAYS_QUOTE_STRINGS)
                 .createGenerator(out);

@@ -2,8 +2,10 @@ package io.gramme.cli.data;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.gramme.cli.FakeNode;
+import io.gramme.cli.Gramme;
 import io.gramme.cli.InProcessCli;
 import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.command.ExitCodes;
@@ -13,6 +15,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -237,5 +240,71 @@ class RecordExportIT {
         givenKeys(entry("b", "2"));
         assertThat(export(file.toString()).err()).contains("resuming after 1 keys");
         assertThat(gunzip(file).lines()).hasSize(2).last().asString().contains(expand("`key`:`b`"));
+    }
+
+    @Test
+    void emptiesAFileOnlyForABucketThatHasKeysOrSettings() throws IOException {
+        Path file = Files.writeString(dir.resolve("out.csv"), "old");
+        givenKeys();
+        node.on("GET /v1/buckets/b", 200, Map.of(), expand("{`bucket`:`b`,`n`:3,`ttl`:null}"));
+        Result refused = export(file.toString(), "-y");
+        assertThat(file).hasContent("old");
+        assertThat(refused.err()).contains("neither keys nor settings", "is unchanged");
+        assertThat(refused.code()).isEqualTo(ExitCodes.NOT_FOUND);
+
+        node.on("GET /v1/strong/b", 200, Map.of(), expand("{`keys`:[{`key`:`s`}]}"));
+        assertThat(export(file.toString(), "-y").code()).isZero();
+        assertThat(file).isEmptyFile();
+
+        Files.writeString(file, "old");
+        node.on("GET /v1/strong/b", 200, Map.of(), expand("{`keys`:[]}"));
+        node.on("GET /v1/buckets/b", 200, Map.of(), expand("{`bucket`:`b`,`n`:3,`ttl`:`1h`}"));
+        assertThat(export(file.toString(), "-y").code()).isZero();
+        assertThat(file).isEmptyFile();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"out.jsonl", "out.XLSX", "out.jsonl.gz"})
+    void warnsIfTheExtensionSuggestsAnotherFormat(String name) {
+        givenKeys(entry("a", "1"));
+        String file = dir.resolve(name).toString();
+        assertThat(export(file).err()).contains("gets the export format", "--records");
+        assertThat(export(file + ".ndjson").err()).doesNotContain("--records");
+    }
+
+    @Test
+    void writesAByteOrderMarkOnRequest() {
+        givenKeys(entry("a", "{`id`:`a`}"));
+        assertThat(export("--records=csv", "--bom").out()).isEqualTo(expand("\ufeff`id`\n`a`\n"));
+        assertThat(export("--records=jsonl", "--bom").code()).isEqualTo(ExitCodes.USAGE);
+    }
+
+    @Test
+    void anInterruptedExportNamesItsPartialFile() throws IOException, InterruptedException {
+        node.on(LIST, 200, Map.of(), expand("{`keys`:[],`cursor`:`endless`}"));
+        Path err = dir.resolve("err");
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Dgramme.dir=" + dir.resolve("home"),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Gramme.class.getName(),
+                        "export",
+                        "b",
+                        dir.resolve("out").toString(),
+                        "--endpoints=" + node.address())
+                .redirectError(err.toFile())
+                .start();
+        try {
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> node.requests.stream()
+                            .anyMatch(request -> request.line().contains("cursor=endless")));
+            process.destroy();
+            assertThat(process.waitFor()).isNotZero();
+        } finally {
+            process.destroyForcibly();
+        }
+        assertThat(Files.readString(err)).contains("out.partial", "to resume, run the command again");
     }
 }
