@@ -1,10 +1,12 @@
 package io.gramme.cli.importer;
 
 import io.gramme.cli.data.JsonText;
+import io.gramme.cli.output.Console;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -29,9 +31,9 @@ final class Column {
     private static final Pattern THOUSANDS_POINT = Pattern.compile("-?[1-9]\\d{0,2}\\.\\d{3}");
     private static final Pattern DECIMAL_COMMA = Pattern.compile("-?[\\d.]+,(\\d{1,2}|\\d{4,})");
 
-    /** What other tools write for a missing value. */
+    /** What other tools write for a missing value, including nothing. */
     private static final Pattern MARKER =
-            Pattern.compile("(?i)#?n[/.]?a\\.?|<na>|null|nan|none|nil|missing|unknown|\\\\N|[-–—.?*]{1,3}");
+            Pattern.compile("(?i)#?n[/.]?a\\.?|<na>|null|nan|none|nil|missing|unknown|\\\\N|[-–—.?*]{0,3}");
 
     private static final int MAX_MARKER_CHARS = 7;
     private static final int MAX_WORDS = 5;
@@ -50,7 +52,9 @@ final class Column {
 
     private final String jsonName;
     private final boolean quotedText;
-    private final Set<String> words = new LinkedHashSet<>();
+
+    /** The first cells without digits that are not of the column's type, and the number of rows of each. */
+    private final Map<String, Long> words = new LinkedHashMap<>();
 
     /** The types that fit all cells with digits. */
     private final List<ColumnType> fittingTypes = new ArrayList<>(ColumnType.NUMERIC);
@@ -97,8 +101,18 @@ final class Column {
         return row.cell(this).isEmpty() || (nullMarkers.contains(row.cell(this)) && !isQuotedText(row));
     }
 
+    static boolean isMissing(String text) {
+        return text.length() <= MAX_MARKER_CHARS && MARKER.matcher(text).matches();
+    }
+
     void observe(TableRow row, boolean isKey) {
-        if (isNull(row) || declaredType != null) {
+        if (isNull(row) || ColumnType.TEXT.equals(declaredType)) {
+            return;
+        } else if (declaredType != null) {
+            String text = row.cell(this);
+            if (!hasDigit(text) && declaredType.toJson(text) == null) {
+                countWord(text);
+            }
             return;
         }
         Cell cell = new Cell(row.line(), row.cell(this));
@@ -144,19 +158,29 @@ final class Column {
         firstText = firstText == null ? cell : firstText;
         hasDecimalComma = hasDecimalComma
                 || (text.indexOf(',') > 0 && DECIMAL_COMMA.matcher(text).matches());
-        booleans += ColumnType.BOOLEAN.toJson(text) == null ? 0 : 1;
-        if (!isKey && text.length() <= MAX_MARKER_CHARS && MARKER.matcher(text).matches()) {
+        booleans += text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false") ? 1 : 0;
+        if (!isKey && isMissing(text)) {
             markerCount++;
             markers.add(text);
         }
-        if (text.chars().anyMatch(Character::isDigit)) {
+        if (hasDigit(text)) {
             formattedNumbers += FORMATTED_NUMBER.matcher(text).matches() ? 1 : 0;
             firstFormatted = firstFormatted == null ? cell : firstFormatted;
             fittingTypes.removeIf(type -> type.toJson(text) == null);
         } else if (isKey || words.size() > MAX_WORDS) {
             fittingTypes.clear();
         } else {
-            words.add(text);
+            countWord(text);
+        }
+    }
+
+    private static boolean hasDigit(String text) {
+        return text.chars().anyMatch(Character::isDigit);
+    }
+
+    private void countWord(String text) {
+        if (words.size() <= MAX_WORDS || words.containsKey(text)) {
+            words.merge(text, 1L, Long::sum);
         }
     }
 
@@ -178,12 +202,12 @@ final class Column {
     }
 
     /**
-     * The options that make the column numeric, each followed by a semicolon; empty if there are none.
+     * The options that make the column numeric, each after a semicolon; empty if there are none.
      *
      * @param markersInText the markers that may be ordinary text in other columns, such as NA for Namibia
      */
     String numericAdvice(Set<String> markersInText) {
-        String nulls = words.stream()
+        String nulls = words.keySet().stream()
                 .map(word -> markers.contains(word) && !markersInText.contains(word) && !word.startsWith("--")
                         ? word
                         : name + "=" + word)
@@ -192,9 +216,12 @@ final class Column {
         if (words.size() > MAX_WORDS || fittingTypes.isEmpty()) {
             return "";
         }
+        long nullRows = words.values().stream().mapToLong(Long::longValue).sum();
+        String loss = words.isEmpty() ? "" : ", and discards the text in " + nullRows + " rows of the column";
         return firstFormatted == null
-                ? nulls.strip() + " reads missing values as null; "
-                : conversions(fittingTypes, firstFormatted.text, nulls);
+                ? ";" + nulls + " makes it numeric" + loss
+                : conversions(fittingTypes, firstFormatted.text, nulls) + "; that changes " + (values - numbers)
+                        + " rows" + loss;
     }
 
     /** Describes how each type reads a cell, but omits a type whose result an earlier one has too. */
@@ -204,7 +231,7 @@ final class Column {
         for (ColumnType type : types) {
             String json = type.toJson(cell);
             if (json != null && results.add(json)) {
-                advice.append(option(type) + otherOptions + " reads " + InputErrors.quote(cell) + " as " + json + "; ");
+                advice.append("; " + option(type) + otherOptions + " reads " + InputErrors.quote(cell) + " as " + json);
             }
         }
         return advice.toString();
@@ -272,18 +299,23 @@ final class Column {
         String json = isPlainAmongQuoted(row) ? cell : type().toJson(cell);
         if (json == null) {
             List<ColumnType> others = type().isDate() ? Dates.candidateTypes(cell) : ColumnType.NUMERIC;
-            String advice = cell.chars().anyMatch(Character::isDigit)
+            String advice = hasDigit(cell)
                     ? conversions(others, cell, "")
-                    : InputErrors.option("--null", name + "=" + cell).strip() + " reads it as null, except in a key; ";
+                    : "; outside a key," + InputErrors.option("--null", name + "=" + cell) + " discards it in "
+                            + words.getOrDefault(cell, 1L) + " rows";
             throw row.failure(
                     describe(cell) + " does not have the type " + type().label,
-                    advice + (advice.isEmpty() ? "" : "otherwise, ") + "correct the value"
-                            + (type().isDate()
-                                    ? ", or state its format as in date:d.M.yyyy"
-                                    : " or pass another type"));
+                    "pass " + option(ColumnType.TEXT) + " to keep the values as they are, or correct this one"
+                            + (type().isDate() ? ", or state its format as in date:d.M.yyyy" : "") + advice);
         }
-
         return json;
+    }
+
+    void warnOfCentury(Console console) {
+        if (Dates.TWO_DIGIT_YEAR.matcher(type().label).find() && !type().label.matches(".*@\\d{4}")) {
+            String option = InputErrors.option("--type", name + "=" + type().label + "@1950");
+            console.warn("yy is read as 2000 to 2099; pass" + option + " for 1950 to 2049, or confirm with @2000");
+        }
     }
 
     /** If all text of a column is in quotes, as in an export, its other cells keep their own types. */

@@ -16,11 +16,13 @@ final class ColumnType {
     private static final Pattern CURRENCY = Pattern.compile("\\h?([A-Z]{0,2}\\p{Sc}|[A-Z]{3})\\h?");
     private static final Pattern NEGATIVE = Pattern.compile("\\((.*)\\)|(.*\\d)-");
     private static final Pattern PERCENTAGE = Pattern.compile("(.*?)\\h?%|(0)");
+    private static final Pattern TRUE = Pattern.compile("(?i)true|t|yes|y|1");
+    private static final Pattern FALSE = Pattern.compile("(?i)false|f|no|n|0");
 
     static final ColumnType TEXT = new ColumnType("text", JsonText::quote);
     static final ColumnType BOOLEAN = new ColumnType(
             "boolean",
-            cell -> cell.equalsIgnoreCase("true") ? "true" : cell.equalsIgnoreCase("false") ? "false" : null);
+            cell -> TRUE.matcher(cell).matches() ? "true" : FALSE.matcher(cell).matches() ? "false" : null);
 
     /** Also with a plus sign, leading zeros or thousands separators, as in {@code 1,234.5}. */
     static final ColumnType NUMBER =

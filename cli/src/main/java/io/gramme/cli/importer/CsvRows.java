@@ -33,6 +33,8 @@ final class CsvRows {
     private final Reader in;
     private final char separator;
     private final TableOptions options;
+    private final int escape;
+    private final Dialect likelyDialect;
     private final char[] buffer = new char[1 << 12];
     private final StringBuilder cell = new StringBuilder();
     private int position;
@@ -41,12 +43,17 @@ final class CsvRows {
     private long line;
     private long rowLine;
     private boolean hasBackslashBeforeQuote;
+    private @Nullable String escapeAdvice;
 
-    CsvRows(Reader in, long firstLine, char separator, TableOptions options) {
+    /** @param likelyDialect the one to suggest if the options do not fit */
+    CsvRows(Reader in, long firstLine, char separator, TableOptions options, Dialect likelyDialect) {
         this.in = in;
         this.line = firstLine;
         this.separator = separator;
         this.options = options;
+        boolean hasBackslashes = options.dialect != null && options.dialect != Dialect.none;
+        this.escape = options.escape != null ? options.escape : hasBackslashes ? '\\' : Integer.MIN_VALUE;
+        this.likelyDialect = likelyDialect;
     }
 
     /** The line of the next row. */
@@ -62,6 +69,7 @@ final class CsvRows {
         }
         rowLine = line;
         hasBackslashBeforeQuote = false;
+        escapeAdvice = null;
         List<String> cells = new ArrayList<>();
         BitSet quoted = new BitSet();
         do {
@@ -76,12 +84,18 @@ final class CsvRows {
             } else {
                 readUnquoted();
             }
-            cells.add(cell.toString());
+            String text = cell.toString();
+            if (options.dialect == null && text.indexOf('\\') >= 0) {
+                // An unquoted value has quotes, and a backslash before each of them.
+                boolean escapesQuotes = !quoted.get(cells.size()) && text.matches("(?!.*(?<!\\\\)\").*\".*");
+                escapeAdvice = escapesQuotes || likelyDialect == Dialect.cqlsh ? Dialect.cqlsh.advice() : escapeAdvice;
+            }
+            cells.add(options.dialect == Dialect.cqlsh ? Dialect.unescapeCqlsh(text) : text);
         } while (take() == separator);
         if (previous == '\r' && peek() == '\n') {
             take();
         }
-        return new TableRow(rowLine, cells, quoted);
+        return new TableRow(rowLine, cells, quoted, escapeAdvice);
     }
 
     private void readUnquoted() throws IOException {
@@ -92,14 +106,14 @@ final class CsvRows {
                 continue;
             }
             int c = take();
-            if (!isEscape(c)) {
+            if (c != escape || options.dialect == Dialect.dsbulk) {
                 cell.append((char) c);
-            } else if (cell.isEmpty() && peek() == 'N') {
+            } else if (cell.isEmpty() && peek() == 'N' && options.dialect != Dialect.cqlsh) {
                 // \N on its own is a missing value.
                 take();
                 cell.append(isAtEndOfCell() ? "" : "N");
             } else {
-                appendEscaped(c);
+                appendEscaped();
             }
             end = c == ' ' || c == '\t' ? end : cell.length();
         }
@@ -112,7 +126,7 @@ final class CsvRows {
         while (position < length
                 && buffer[position] > ' '
                 && buffer[position] != separator
-                && !isEscape(buffer[position])) {
+                && buffer[position] != escape) {
             previous = buffer[position++];
         }
         cell.append(buffer, start, position - start);
@@ -124,8 +138,8 @@ final class CsvRows {
         for (int c = take(); c != '"' || peek() == '"'; c = take()) {
             if (c == END) {
                 throw unclosedQuote();
-            } else if (isEscape(c)) {
-                appendEscaped(c);
+            } else if (c == escape) {
+                appendEscaped();
             } else {
                 hasBackslashBeforeQuote |= c == '\\' && peek() == '"';
                 cell.append((char) (c == '"' ? take() : c));
@@ -137,9 +151,15 @@ final class CsvRows {
         }
     }
 
-    private void appendEscaped(int escape) throws IOException {
-        int c = peek() == END ? escape : take();
+    private void appendEscaped() throws IOException {
+        boolean escapesAnyCharacter = options.dialect == null || options.dialect == Dialect.mysql;
+        if (peek() == END || !(escapesAnyCharacter || peek() == '"' || peek() == escape)) {
+            cell.append((char) escape);
+            return;
+        }
+        int c = take();
         int index = ESCAPED.indexOf(c);
+        escapeAdvice = options.dialect == null && Character.isLetterOrDigit(c) ? Dialect.dsbulk.advice() : escapeAdvice;
         cell.append(index < 0 ? (char) c : UNESCAPED.charAt(index));
     }
 
@@ -148,12 +168,8 @@ final class CsvRows {
                 rowLine,
                 "a value starts with a double quote, but does not end with one",
                 hasBackslashBeforeQuote
-                        ? "pass --escape '\\' if \\\" stands for a quote"
+                        ? likelyDialect.advice()
                         : "close the quote and double each quote inside it, or pass --no-quotes to store all quotes");
-    }
-
-    private boolean isEscape(int c) {
-        return options.escape != null && c == options.escape;
     }
 
     private boolean isAtEndOfCell() throws IOException {

@@ -39,10 +39,15 @@ record Dates(List<DateTimeFormatter> formats) {
     /** A y or u outside quotes, which would read 24 as the year 0024 unless it is made to require four digits. */
     private static final Pattern SINGLE_YEAR_LETTER = Pattern.compile("(?<![yu])[yu](?![yu])(?=([^']*'[^']*')*[^']*$)");
 
+    static final Pattern TWO_DIGIT_YEAR = Pattern.compile("(?<![yu])(yy|uu)(?![yu])(?=([^']*'[^']*')*[^']*$)");
+
     private static final ZonedDateTime SAMPLE = ZonedDateTime.parse("2031-12-24T18:45:30Z");
 
     /** Rejects a pattern that would lose part of a date, such as one with mm for the month or with hh but no a. */
-    static Dates of(String pattern) {
+    static Dates of(String declared) {
+        // The suffix is the first of the hundred years that two digits can mean.
+        String pattern = declared.replaceFirst("@[1-9]\\d{3}$", "");
+        int firstYear = pattern.equals(declared) ? 2000 : Integer.parseInt(declared.substring(pattern.length() + 1));
         String letters = pattern.replaceAll("'[^']*'", "");
         if (letters.matches(".*[zvV].*")) {
             throw CommandFailure.usage(
@@ -50,14 +55,12 @@ record Dates(List<DateTimeFormatter> formats) {
                     "write xxx for an offset such as +01:00, or put a fixed name in single quotes, as in H:mm 'UTC'");
         }
         try {
-            DateTimeFormatter format = build(new DateTimeFormatterBuilder()
-                    .parseCaseInsensitive()
-                    .appendPattern(SINGLE_YEAR_LETTER.matcher(pattern).replaceAll("$0$0$0$0")));
+            DateTimeFormatter format = build(pattern, SAMPLE.getYear());
             Dates dates = new Dates(List.of(format));
             String start = letters.matches(".*[HhmsS].*") ? "\"2031-12-24T18" : "\"2031-12-24\"";
             if (letters.matches("[yuMdEHhmsSaXxZ\\P{Alpha}]+")
                     && String.valueOf(dates.toJson(format.format(SAMPLE))).startsWith(start)) {
-                return dates;
+                return new Dates(List.of(build(pattern, firstYear)));
             }
         } catch (IllegalArgumentException | DateTimeException invalid) {
             // Reported below.
@@ -66,6 +69,17 @@ record Dates(List<DateTimeFormatter> formats) {
                 InputErrors.quote(pattern) + " is not a date format",
                 "write d for the day, M for the month and yyyy for the year, as in date:d/M/yyyy, 'date:d.M.yyyy H:mm:ss'"
                         + " or 'date:M/d/yyyy h:mm a'");
+    }
+
+    private static DateTimeFormatter build(String pattern, int firstYear) {
+        String[] parts =
+                TWO_DIGIT_YEAR.split(SINGLE_YEAR_LETTER.matcher(pattern).replaceAll("$0$0$0$0"), -1);
+        DateTimeFormatterBuilder builder =
+                new DateTimeFormatterBuilder().parseCaseInsensitive().appendPattern(parts[0]);
+        for (int i = 1; i < parts.length; i++) {
+            builder.appendValueReduced(ChronoField.YEAR_OF_ERA, 2, 2, firstYear).appendPattern(parts[i]);
+        }
+        return build(builder);
     }
 
     private static DateTimeFormatter build(DateTimeFormatterBuilder builder) {

@@ -39,6 +39,11 @@ final class Duplicates implements Closeable {
         return new BufferedInputStream(flags.stream());
     }
 
+    /** Valid after {@link #find}. */
+    long supersededCount() {
+        return count - positions.drainedRows();
+    }
+
     @Override
     public void close() throws IOException {
         positions.close();

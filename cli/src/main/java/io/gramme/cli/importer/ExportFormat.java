@@ -39,7 +39,7 @@ final class ExportFormat implements ImportFormat {
             throw new CommandFailure(
                     ExitCodes.ERROR,
                     "the input is not an export, which has one JSON object per line",
-                    KEY_FIELD_ADVICE);
+                    KEY_FIELD_ADVICE + ", and --columns NAME,NAME,… if a table has no header");
         }
     }
 

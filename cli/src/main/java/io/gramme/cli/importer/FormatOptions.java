@@ -46,7 +46,8 @@ final class FormatOptions {
     @Option(
             names = "--encoding",
             paramLabel = "NAME",
-            description = "The file's encoding, such as windows-1250 or Shift_JIS (default: detected).")
+            description =
+                    "The file's encoding, such as Shift_JIS, or mixed for UTF-8 with stray bytes (default: detected).")
     @Nullable
     String encoding;
 
@@ -86,6 +87,7 @@ final class FormatOptions {
         reject(rowNumbers && !keyFields.isEmpty(), "--row-numbers replaces --key-field; pass only one of them");
         reject(keySeparator != null && keyFields.size() < 2, "--key-separator needs --key-field at least twice");
         reject(hasRecords() && bucket == null, keyOption + " needs --bucket");
+        reject(json.members != null && json.wrappers == Wrappers.dynamodb, "--members does not apply to dynamodb");
         reject("".equals(bucket), "--bucket is empty");
         reject(keyFields.stream().anyMatch(String::isBlank), "--key-field is empty");
         reject(
@@ -104,7 +106,7 @@ final class FormatOptions {
 
     private @Nullable Charset charset() {
         try {
-            return encoding == null ? null : Charset.forName(encoding);
+            return encoding == null ? null : Charset.forName(encoding.equalsIgnoreCase("mixed") ? "UTF-8" : encoding);
         } catch (IllegalArgumentException unknown) {
             throw CommandFailure.usage(
                     encoding + " is not a known encoding; use a name such as UTF-8, windows-1250 or Shift_JIS");
@@ -114,19 +116,23 @@ final class FormatOptions {
     /** Detects the input's format, by its extension or else its first character. */
     ImportFormat open(ImportInput input, @Nullable String bucket, ImportLine.Conversion conversion, Console console)
             throws IOException {
-        ImportText text = ImportText.detect(input, charset());
+        ImportText text = ImportText.detect(input, charset(), "mixed".equalsIgnoreCase(encoding));
+        String head = text.head().stripLeading();
+        if (head.startsWith("$ion_1_0")) {
+            throw InputErrors.at(1, "the input is in Amazon Ion", "export the table in the format DynamoDB JSON");
+        }
         if (!hasRecords()) {
             ExportFormat.requireObjects(text);
             return new ExportFormat(text.validated(false, console), bucket, conversion, console);
         }
-        String head = text.head().stripLeading();
-        // An export of DynamoDB has a file for each partition, even for an empty one.
-        if (head.isEmpty() && json.wrappers != Wrappers.dynamodb) {
+        // An export has a file even for an empty partition or collection.
+        if (head.isEmpty() && json.wrappers == null) {
             throw new CommandFailure(ExitCodes.ERROR, "the input is empty");
         }
+        boolean isTable = table.separator != null || !table.columns.isEmpty() || input.hasExtension("csv", "tsv");
         boolean isJson = head.isEmpty()
                 || input.hasExtension("json", "jsonl", "ndjson")
-                || ("[{".indexOf(head.charAt(0)) >= 0 && table.separator == null && !input.hasExtension("csv", "tsv"));
+                || ("[{".indexOf(head.charAt(0)) >= 0 && !isTable);
         rejectOptionsOf(
                 isJson ? "table" : "json", isJson ? " applies to CSV and TSV, not to JSON" : " applies only to JSON");
         RecordKeys keys = new RecordKeys(

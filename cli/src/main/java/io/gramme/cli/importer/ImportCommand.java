@@ -107,7 +107,7 @@ public final class ImportCommand implements Callable<Integer> {
         JsonNode ring = dryRun ? null : cli.fetch("/v1/ring");
         try (ImportInput input = ImportInput.open(file, cli.console());
                 ImportPlan plan = new ImportPlan(
-                        format.open(input, bucket, conversion(), cli.console()), format.hasRecords(), cli.console())) {
+                        format.open(input, bucket, conversion(), cli.console()), format, replace, cli.console())) {
             if (ring == null) {
                 plan.check(record -> {});
                 DryRun.show(plan, unit(), cli.console());
@@ -170,7 +170,8 @@ public final class ImportCommand implements Callable<Integer> {
             ConfirmationPrompt.checkLifetime(cli, plan.ambiguousTtl());
             ImportWrites writes = new ImportWrites(
                     requests,
-                    new ImportWrites.Settings(run.start(requests), format.hasRecords(), skipExisting, replace, w),
+                    new ImportWrites.Settings(
+                            run.start(requests), format.hasRecords(), skipExisting, replace, w, plan.recordCount()),
                     cli.console());
             ShutdownHook hook = new ShutdownHook("report-import", () -> reportStop(writes));
             try (hook) {

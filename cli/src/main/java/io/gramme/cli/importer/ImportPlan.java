@@ -27,6 +27,9 @@ final class ImportPlan implements Closeable {
     private final boolean hasRecords;
     private final Console console;
     private final Duplicates duplicates = new Duplicates(ScratchTable.MEMORY_BYTES);
+    private final boolean needsUniqueKeys;
+    private InputStream superseded = InputStream.nullInputStream();
+    private String supersededText = "";
     private long recordCount;
     private final AtomicLong duplicateCount = new AtomicLong();
     private long position;
@@ -35,10 +38,11 @@ final class ImportPlan implements Closeable {
     private int wholeDigits;
     private boolean warnedOfOrder;
 
-    /** @param hasRecords whether the input has ordinary records, whose keys the user chose, rather than an export */
-    ImportPlan(ImportFormat format, boolean hasRecords, Console console) {
+    /** @param replaces whether the user accepts that one value of a key overwrites another */
+    ImportPlan(ImportFormat format, FormatOptions options, boolean replaces, Console console) {
         this.format = format;
-        this.hasRecords = hasRecords;
+        this.hasRecords = options.hasRecords();
+        this.needsUniqueKeys = options.json.wrappers == Wrappers.dynamodb && options.sortField == null && !replaces;
         this.console = console;
     }
 
@@ -53,6 +57,13 @@ final class ImportPlan implements Closeable {
             }
             onRecord.accept(record);
         });
+        superseded = duplicates.find();
+        supersededText = duplicates.supersededCount() + " of " + recordCount + " records";
+        if (needsUniqueKeys && duplicates.supersededCount() > 0) {
+            String problem = supersededText + " have the key of a later one, as if the table had a sort key";
+            throw InputErrors.at(
+                    0, problem, "pass --sort-field FIELD to keep them; otherwise, --replace discards them");
+        }
     }
 
     private void observeSortKey(@Nullable String sort) {
@@ -81,7 +92,6 @@ final class ImportPlan implements Closeable {
 
     /** Reads the input again, and passes on the last record of each key. May be called once. */
     void forEach(String label, Consumer<Entry> sink) throws IOException {
-        InputStream superseded = duplicates.find();
         ParallelConversion.read(format, label, (lineNumber, record) -> {
             position++;
             if (superseded.read() <= 0) {
@@ -101,6 +111,7 @@ final class ImportPlan implements Closeable {
         }
         boolean canBeItem = hasRecords && name.sort() == null && !name.strong();
         console.warn(message
+                + (hasRecords ? "; " + supersededText + " are ignored" : "")
                 + (canBeItem ? "; to keep all records of a key, add --sort-field FIELD or another --key-field" : "")
                 + (console.isVerbose() ? "" : "; -v lists all duplicates"));
     }

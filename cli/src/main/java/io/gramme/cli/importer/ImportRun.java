@@ -116,9 +116,15 @@ final class ImportRun {
 
     void run(ImportPlan plan, ImportWrites writes, BatchNodes nodes, int batchedInFlight) throws IOException {
         boolean hasBatches = nodes.knowsOwners() && batchedInFlight >= BulkWriter.WRITES_PER_BATCH;
-        BulkWriter<Line> batches = new BulkWriter<>(
-                Math.max(batchedInFlight, BulkWriter.WRITES_PER_BATCH),
-                (owner, lines) -> sendBatch(nodes, owner, lines, writes));
+        BulkWriter<Line> batches =
+                new BulkWriter<>(Math.max(batchedInFlight, BulkWriter.WRITES_PER_BATCH), (owner, lines) -> {
+                    // A failure must not keep the command from waiting for the other writes.
+                    try {
+                        sendBatch(nodes, owner, lines, writes);
+                    } catch (RuntimeException | Error failure) {
+                        onFailure(lines.get(0).entry, failure);
+                    }
+                });
         ProgressBar bar = new ProgressBar(console, "import", "records");
         long total = plan.recordCount() - resumedRecords;
         try {

@@ -6,6 +6,7 @@ import io.gramme.cli.output.Console;
 import io.gramme.common.text.TextDecoding;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Reader;
 import java.nio.CharBuffer;
@@ -16,16 +17,17 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The input as text. */
-record ImportText(ImportInput input, Charset charset) {
+/** The input as text. If it is mixed, the bytes that are not valid UTF-8 are read as Windows-1252. */
+record ImportText(ImportInput input, Charset charset, boolean isMixed) {
     static final char BYTE_ORDER_MARK = '\ufeff';
     static final String ENCODING_ADVICE =
             "save the file as UTF-8, or name its encoding, as in --encoding windows-1252 or --encoding Shift_JIS";
 
-    private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
+    static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
     private static final int HEAD_CHARS = 1 << 18;
     private static final int EXCERPT_CHARS = 40;
 
@@ -45,7 +47,7 @@ record ImportText(ImportInput input, Charset charset) {
             "1f8b08", "compressed twice; unpack it once with gunzip");
 
     /** Uses the declared encoding if there is one; otherwise UTF-8, unless the first bytes show UTF-16 or UTF-32. */
-    static ImportText detect(ImportInput input, @Nullable Charset declared) throws IOException {
+    static ImportText detect(ImportInput input, @Nullable Charset declared, boolean isMixed) throws IOException {
         byte[] prefix = input.peek().readNBytes(4);
         String hex = HexFormat.of().formatHex(prefix);
         BINARY_FORMATS.forEach((magic, advice) -> {
@@ -55,7 +57,7 @@ record ImportText(ImportInput input, Charset charset) {
         });
         boolean utf32 = hex.equals("fffe0000") || hex.equals("0000feff");
         Charset detected = utf32 ? Charset.forName("UTF-32") : TextDecoding.detectCharset(prefix);
-        return new ImportText(input, declared == null ? detected : declared);
+        return new ImportText(input, declared == null ? detected : declared, isMixed);
     }
 
     /**
@@ -64,12 +66,19 @@ record ImportText(ImportInput input, Charset charset) {
      * @param acceptWindows whether Western text that is not UTF-8 is read as Windows-1252, with a warning
      */
     ImportText validated(boolean acceptWindows, Console console) throws IOException {
-        Excerpt invalid = isValid() ? null : find(line -> last(line) == UNDECODABLE);
+        Excerpt invalid = isMixed || isValid() ? null : find(line -> last(line) == UNDECODABLE);
+        boolean isWestern = charset.equals(WINDOWS_1252) || charset.equals(StandardCharsets.ISO_8859_1);
+        long strayBytes = isWestern || (invalid != null && charset.equals(StandardCharsets.UTF_8)) ? strayBytes() : 0;
+        String mixedAdvice = "the file mixes encodings; pass --encoding mixed to keep its UTF-8 text, and to read the "
+                + strayBytes + " other bytes as Windows-1252";
         if (invalid == null) {
+            if (strayBytes > 0) {
+                console.warn(charset + " garbles some text, because " + mixedAdvice);
+            }
             return this;
         }
         String problem = "line " + invalid.line() + " is not valid " + charset;
-        ImportText windows = new ImportText(input, WINDOWS_1252);
+        ImportText windows = new ImportText(input, WINDOWS_1252, false);
         // A file that also has valid UTF-8 sequences mixes two encodings.
         if (acceptWindows
                 && charset.equals(StandardCharsets.UTF_8)
@@ -80,7 +89,25 @@ record ImportText(ImportInput input, Charset charset) {
                     + "; if that looks wrong, pass --encoding");
             return windows;
         }
-        throw new CommandFailure(ExitCodes.ERROR, problem + ": " + invalid, ENCODING_ADVICE);
+        String advice = isWestern ? ENCODING_ADVICE.replace("1252", "1250") : ENCODING_ADVICE;
+        throw new CommandFailure(ExitCodes.ERROR, problem + ": " + invalid, strayBytes > 0 ? mixedAdvice : advice);
+    }
+
+    /**
+     * The number of invalid sequences in a file that has UTF-8 text too; otherwise 0. Another script can be valid UTF-8
+     * by chance, but is more often invalid after two characters that are not ASCII.
+     */
+    private long strayBytes() throws IOException {
+        AtomicLong invalid = new AtomicLong();
+        AtomicLong evidence = new AtomicLong();
+        new ImportText(input, StandardCharsets.UTF_8, false).find(line -> {
+            int length = line.length();
+            boolean endsRun = length > 2 && line.charAt(length - 2) > 0x7f && line.charAt(length - 3) > 0x7f;
+            invalid.addAndGet(last(line) == UNDECODABLE ? 1 : 0);
+            evidence.addAndGet(last(line) == UNDECODABLE ? (endsRun ? -1 : 0) : last(line) > 0x7f ? 1 : 0);
+            return false;
+        });
+        return evidence.get() > 0 ? invalid.get() : 0;
     }
 
     private long checkedChars() {
@@ -149,7 +176,8 @@ record ImportText(ImportInput input, Charset charset) {
     }
 
     String substring(long offset, int maxChars) throws IOException {
-        try (Reader in = withoutByteOrderMark(new InputStreamReader(input.peek(), charset))) {
+        try (Reader in = withoutByteOrderMark(
+                isMixed ? MixedDecoder.read(input.peek()) : new InputStreamReader(input.peek(), charset))) {
             in.skip(offset);
             CharBuffer text = CharBuffer.allocate(maxChars);
             while (text.hasRemaining() && in.read(text) >= 0) {
@@ -165,7 +193,8 @@ record ImportText(ImportInput input, Charset charset) {
      * @param remedy the advice for a record that is too long
      */
     BoundedReader reader(String label, int maxRecordChars, String remedy) throws IOException {
-        Reader decoded = new InputStreamReader(input.stream(label), charset.newDecoder());
+        InputStream in = input.stream(label);
+        Reader decoded = isMixed ? MixedDecoder.read(in) : new InputStreamReader(in, charset.newDecoder());
         return new BoundedReader(withoutByteOrderMark(decoded), maxRecordChars, remedy);
     }
 

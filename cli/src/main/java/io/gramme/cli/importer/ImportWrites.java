@@ -56,7 +56,8 @@ final class ImportWrites {
             boolean records,
             boolean skipExisting,
             boolean replace,
-            @Nullable Integer w) {}
+            @Nullable Integer w,
+            long recordCount) {}
 
     /** What a line is stored as, and thus what happens if its key has a different value. */
     private enum Target {
@@ -287,8 +288,9 @@ final class ImportWrites {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
                     target.conflictSubject + " already has a different value",
-                    "pass --skip-existing to keep such keys, or --replace to overwrite their whole value, which removes"
-                            + " any expiry and fields that the file lacks");
+                    "to keep both values, pass another --bucket; otherwise, for up to " + settings.recordCount()
+                            + " keys, --skip-existing discards the file's value, and --replace overwrites the whole"
+                            + " stored value, including its expiry and fields that the file lacks");
         }
         boolean withContext = settings.replace() && (target == Target.RECORD || target == Target.LAST_WRITER);
         Map<String, String> context = stored.hasNonNull("context")

@@ -15,8 +15,9 @@ final class InputErrors {
 
     private InputErrors() {}
 
+    /** @param line 0 if the problem is in no particular line */
     static CommandFailure at(long line, String problem, String remedy) {
-        return new CommandFailure(ExitCodes.ERROR, "line " + line + ": " + problem, remedy);
+        return new CommandFailure(ExitCodes.ERROR, (line == 0 ? "" : "line " + line + ": ") + problem, remedy);
     }
 
     /** An option to suggest, with a space before it. Its value comes from the file. */

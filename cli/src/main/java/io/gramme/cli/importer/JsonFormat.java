@@ -56,10 +56,10 @@ final class JsonFormat implements ImportFormat {
                 RetainingReader source = new RetainingReader(reader);
                 JsonParser in = FACTORY.createParser(source)) {
             retained = source;
-            if (options.array == null) {
+            if (options.isFlat()) {
                 readRecords(in, reader, sink);
             } else {
-                readArrays(in, reader, sink, options.array);
+                readDocuments(in, reader, sink);
             }
         }
         for (long skipped : options.skippedRecords) {
@@ -67,35 +67,40 @@ final class JsonFormat implements ImportFormat {
                 throw CommandFailure.usage("--skip-record is " + skipped + ", but there are " + position + " records");
             }
         }
-        if (isFirstPass
-                && position == 1
-                && lastRecord != null
-                && options.array == null
-                && keys.fields().isEmpty()) {
-            lastRecord.arrayAdvice().ifPresent(advice -> console.warn("the file is one record; " + advice));
+        if (isFirstPass && position == 1 && lastRecord != null && options.isFlat()) {
+            lastRecord.soleRecordAdvice().ifPresent(advice -> console.warn("the file is one record; " + advice));
         }
         isFirstPass = false;
     }
 
-    /** Reads the array in each document, because a paged API leaves several documents in a file. */
-    private void readArrays(JsonParser in, BoundedReader reader, Sink sink, String field) throws IOException {
-        String pointer = field.startsWith("/") ? field : JsonText.pointerTo(field);
+    /** Reads the array or object in each document, because a paged API leaves several documents in a file. */
+    private void readDocuments(JsonParser in, BoundedReader reader, Sink sink) throws IOException {
+        String field = options.array;
+        String pointer = field == null ? "" : field.startsWith("/") ? field : JsonText.pointerTo(field);
         long depth = pointer.chars().filter(c -> c == '/').count() + 1;
+        String nextPage = null;
         try {
             boolean isFound = false;
             for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
                 startRecord(in, reader);
-                if (token == JsonToken.START_ARRAY
+                nextPage = nextPageField(in, nextPage);
+                if (token == (options.members == null ? JsonToken.START_ARRAY : JsonToken.START_OBJECT)
                         && in.getParsingContext().getNestingDepth() == depth
                         && in.getParsingContext().pathAsPointer().toString().equals(pointer)) {
-                    readRecords(in, reader, sink);
+                    if (options.members == null) {
+                        readRecords(in, reader, sink);
+                    } else {
+                        readMembers(in, reader, sink, options.members);
+                    }
                     isFound = true;
-                } else if (in.getParsingContext().inRoot()) {
+                }
+                if (in.getParsingContext().inRoot()) {
                     if (!isFound) {
                         throw InputErrors.at(
                                 line,
-                                "the document that ends here has no array at " + InputErrors.quote(pointer),
-                                "check the spelling and letter case of --array");
+                                "the document that ends here has no " + (options.members == null ? "array" : "object")
+                                        + " at " + InputErrors.quote(pointer),
+                                "check the spelling and letter case of --array; an object of records needs --members");
                     }
                     isFound = false;
                 }
@@ -103,6 +108,37 @@ final class JsonFormat implements ImportFormat {
         } catch (JsonProcessingException invalid) {
             throw syntaxError(in.currentLocation(), invalid.getOriginalMessage().split(" \\(start marker", 2)[0]);
         }
+        if (nextPage != null) {
+            String remedy = "append the other pages; to import only these items, extract them with jq -c '.Items[]'";
+            throw InputErrors.at(line, "the scan is incomplete, because its last page has " + nextPage, remedy);
+        }
+    }
+
+    /** The field with which the current document refers to a further page of a DynamoDB scan, if it has one so far. */
+    private @Nullable String nextPageField(JsonParser in, @Nullable String earlier) throws IOException {
+        int depth = in.getParsingContext().getNestingDepth();
+        String name = in.currentName();
+        if (in.hasToken(JsonToken.START_OBJECT)) {
+            return depth == 1 ? null : depth == 2 && "LastEvaluatedKey".equals(name) ? name : earlier;
+        }
+        boolean isToken = in.hasToken(JsonToken.VALUE_STRING) && depth == 1 && "NextToken".equals(name);
+        return isToken && options.wrappers == Wrappers.dynamodb ? name : earlier;
+    }
+
+    /** Adds each member's name to its record, unless the field holds that name already. */
+    private void readMembers(JsonParser in, BoundedReader reader, Sink sink, String field) throws IOException {
+        for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+            in.nextToken();
+            startRecord(in, reader);
+            String json = toObject(JsonText.compact(skipValue(in)));
+            String own = JsonText.members(json).get(field);
+            String start = "{" + JsonText.quote(field) + ":" + JsonText.quote(name) + (json.equals("{}") ? "" : ",");
+            accept(own != null && JsonText.unquote(own).equals(name) ? json : start + json.substring(1), sink);
+        }
+    }
+
+    private static String toObject(String json) {
+        return json.startsWith("{") ? json : "{\"value\":" + json + "}";
     }
 
     /** Reads the rest of the array that has just started, or else the whole input. */
@@ -119,10 +155,7 @@ final class JsonFormat implements ImportFormat {
                 } else if (token == JsonToken.END_ARRAY || (token == JsonToken.START_ARRAY && context.isEmpty())) {
                     context = token == JsonToken.START_ARRAY ? "[" : "";
                 } else {
-                    String json = skipValue(in);
-                    if (!options.skippedRecords.contains(++position)) {
-                        accept(json, sink);
-                    }
+                    accept(isNested && keys.fields().isEmpty() ? toObject(skipValue(in)) : skipValue(in), sink);
                     context = context.isEmpty() ? "" : "[{}";
                 }
                 validChars = in.currentLocation().getCharOffset();
@@ -163,6 +196,9 @@ final class JsonFormat implements ImportFormat {
     }
 
     private void accept(String json, Sink sink) throws IOException {
+        if (options.skippedRecords.contains(++position)) {
+            return;
+        }
         lastRecord = new JsonRecord(json, line, position, ++accepted, keys, options);
         Wrappers wrappers = isFirstPass && !warnedOfWrappers && options.wrappers == null ? Wrappers.detect(json) : null;
         if (wrappers != null) {

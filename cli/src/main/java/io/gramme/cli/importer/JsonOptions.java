@@ -15,6 +15,13 @@ final class JsonOptions {
     String array;
 
     @Option(
+            names = "--members",
+            paramLabel = "FIELD",
+            description = "Reads each member of the document, or of the object at --array, with its name in FIELD.")
+    @Nullable
+    String members;
+
+    @Option(
             names = "--unwrap",
             paramLabel = "SOURCE",
             description = "Removes the type wrappers of an export of mongodb or dynamodb.")
@@ -27,4 +34,9 @@ final class JsonOptions {
             split = ",",
             description = "Ignores the JSON records at these positions, counted from 1.")
     Set<Long> skippedRecords = new TreeSet<>();
+
+    /** Whether each top-level value, or element of a top-level array, is a record. */
+    boolean isFlat() {
+        return array == null && members == null;
+    }
 }

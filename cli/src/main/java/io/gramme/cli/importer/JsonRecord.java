@@ -2,11 +2,15 @@ package io.gramme.cli.importer;
 
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.data.JsonText;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -17,7 +21,7 @@ import java.util.regex.Pattern;
  */
 record JsonRecord(String source, long line, long position, long number, RecordKeys keys, JsonOptions options) {
     private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
-    private static final Pattern WHOLE_NUMBER = Pattern.compile("-?\\d+");
+    private static final int MAX_POINTER_CHARS = 100;
 
     ImportLine toLine() {
         if (!source.startsWith("{")) {
@@ -27,8 +31,10 @@ record JsonRecord(String source, long line, long position, long number, RecordKe
                     "write each record as {\""
                             + keys.fields().stream().findFirst().orElse("FIELD") + "\":…}");
         }
+        if (!keys.fields().isEmpty() && source.contains(Wrappers.TIME_OF_CHANGE)) {
+            Wrappers.rejectOtherFile(source, line);
+        }
         String json = unwrap(JsonText.compact(source));
-
         Map<String, String> fields = new LinkedHashMap<>();
         JsonText.forEach(json, (name, value) -> {
             if (fields.put(name, value) != null) {
@@ -78,14 +84,15 @@ record JsonRecord(String source, long line, long position, long number, RecordKe
                     "the record has no field " + InputErrors.quote(name) + "; its fields are "
                             + InputErrors.quote(names),
                     unwrapAdvice(json)
+                            .or(() -> areAlike(fields.values()) ? nestedAdvice("", json) : Optional.empty())
                             .or(() -> pointerAdvice(name, fields))
-                            .or(() -> position == 1 && options.array == null ? arrayAdvice(fields) : Optional.empty())
+                            .or(() -> nestedAdvice("", json))
                             .orElse("name a field that every record has, or replace --key-field with --row-numbers"));
         }
         String part = JsonText.unquote(value);
         if (value.startsWith("\"")
                 ? !part.isEmpty() && !UNPAIRED_SURROGATE.matcher(part).find()
-                : WHOLE_NUMBER.matcher(value).matches()) {
+                : JsonText.isNumber(value)) {
             return part;
         }
         boolean isContainer = value.startsWith("{") || value.startsWith("[");
@@ -97,7 +104,7 @@ record JsonRecord(String source, long line, long position, long number, RecordKe
                         + ", which cannot be a key",
                 isContainer
                         ? unwrapAdvice(json).orElse("name a value inside it with a JSON Pointer, as in /FIELD/NAME")
-                        : "write it as a whole number or a non-empty string");
+                        : "write it as a number or a non-empty string");
     }
 
     private Optional<String> unwrapAdvice(String json) {
@@ -114,23 +121,53 @@ record JsonRecord(String source, long line, long position, long number, RecordKe
                 .findFirst();
     }
 
-    Optional<String> arrayAdvice() {
-        return arrayAdvice(JsonText.members(unwrap(JsonText.compact(source))));
+    /** The advice for a file without other records. An option may show that this is intended. */
+    Optional<String> soleRecordAdvice() {
+        String json = unwrap(JsonText.compact(source));
+        if (!keys.fields().isEmpty() || options.wrappers != null) {
+            String key = JsonText.quote(keys.keyFields().stream().findFirst().orElse("")) + ":";
+            boolean hasOnlyKey = json.contains(key) && json.indexOf(key) == json.lastIndexOf(key);
+            return json.contains("},") && !hasOnlyKey ? nestedAdvice("", json) : Optional.empty();
+        }
+        return Optional.of(nestedAdvice("", json).orElse("if each member is a record, pass --members member"));
     }
 
-    private static Optional<String> arrayAdvice(Map<String, String> fields) {
-        return fields.entrySet().stream()
-                .filter(field -> field.getValue().startsWith("[{"))
-                .map(field -> "if the records are inside a field, pass"
-                        + InputErrors.option("--array", JsonText.pointerTo(field.getKey())))
-                .findFirst();
+    /** Descends into the largest member, until it finds an array or an object whose members are alike. */
+    private Optional<String> nestedAdvice(String pointer, String json) {
+        Map<String, String> members = JsonText.members(json);
+        if (position > 1 || !options.isFlat() || pointer.length() > MAX_POINTER_CHARS) {
+            return Optional.empty();
+        } else if ((json.startsWith("[") && !pointer.isEmpty()) || areAlike(members.values())) {
+            // A member's name becomes the key, unless the records have the key field already.
+            String key = keys.keyFields().stream().findFirst().orElse("member");
+            String field = json.contains(JsonText.quote(key) + ":") ? "member" : key;
+            return Optional.of("pass" + (pointer.isEmpty() ? "" : InputErrors.option("--array", pointer))
+                    + (members.isEmpty() ? "" : InputErrors.option("--members", field))
+                    + " to read only the records inside it");
+        }
+        return members.entrySet().stream()
+                .filter(member ->
+                        member.getValue().startsWith("[{") || member.getValue().length() > json.length() / 2)
+                .max(Comparator.comparingInt(member -> member.getValue().length()))
+                .flatMap(member -> nestedAdvice(pointer + JsonText.pointerTo(member.getKey()), member.getValue()));
+    }
+
+    /** Whether the values are objects that share a field with the first, or else columns. */
+    private static boolean areAlike(Collection<String> values) {
+        Set<String> first =
+                JsonText.members(values.stream().findFirst().orElse("")).keySet();
+        Predicate<String> sharesField =
+                value -> JsonText.members(value).keySet().stream().anyMatch(first::contains);
+        Predicate<String> isColumn = value -> value.startsWith("[") && !value.startsWith("[{");
+        return values.size() > 1 && values.stream().allMatch(first.isEmpty() ? isColumn : sharesField);
     }
 
     /** Names the record's position too, because an array is often on one line. */
     private CommandFailure failure(String problem, String remedy) {
+        Wrappers.rejectOtherFile(source, line);
         return InputErrors.at(
                 line,
                 problem + " (record " + position + ")",
-                remedy + (position == 1 ? "" : "; --skip-record " + position + " ignores the record"));
+                remedy + (position == 1 ? "" : "; --skip-record " + position + " discards this one record"));
     }
 }

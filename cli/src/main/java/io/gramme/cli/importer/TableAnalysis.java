@@ -1,7 +1,6 @@
 package io.gramme.cli.importer;
 
 import io.gramme.cli.api.PrintableName;
-import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.output.Console;
 import java.util.List;
 import java.util.Set;
@@ -13,35 +12,54 @@ import org.jspecify.annotations.Nullable;
 final class TableAnalysis {
     private static final Pattern TOTALS = Pattern.compile("(?i)((grand |sub)?totals?|sum|summe|gesamt):?");
 
+    /** The apostrophe with which an export keeps a spreadsheet from running text as a formula. */
+    private static final Pattern PROTECTED_FORMULA = Pattern.compile("(^|[;\r\n])'([\t\r\n]|\\h*[-=+@])");
+
     private final TableLayout layout;
     private final TableColumns columns;
+    private final AffectedRows invalidRows = new AffectedRows();
+    private final AffectedRows doubtfulRows = new AffectedRows();
+    private final AffectedRows labelledRows = new AffectedRows();
+    private final AffectedRows escapes = new AffectedRows();
+    private final AffectedRows apostrophes = new AffectedRows();
     private final SwallowedRows swallowedRows;
     private @Nullable TableRow firstRow;
     private @Nullable TableRow lastRow;
-    private @Nullable TableRow firstTotals;
 
     /** The first row with nothing but a phrase. It starts a footer, unless a record follows it. */
     private @Nullable TableRow firstPhrase;
 
     private boolean hasRecordAfterPhrase;
-    private boolean hasRowLabels;
+    private boolean labelsCountRows = true;
+    private long rowCount;
 
     TableAnalysis(TableLayout layout, TableColumns columns) {
         this.layout = layout;
         this.columns = columns;
         this.swallowedRows = new SwallowedRows(layout, columns.all());
+        layout.names().forEach(name -> observeApostrophe(layout.line(), name));
     }
 
     /** Receives each row, in order. */
     void observe(TableRow row) {
         swallowedRows.observe(row);
-        columns.requireRecord(row);
+        columns.check(row, invalidRows);
         firstRow = firstRow == null ? row : firstRow;
         lastRow = row;
-        hasRowLabels |= columns.hasUnnamedFirst() && !row.cells().get(0).isEmpty();
-        if (firstTotals == null && TOTALS.matcher(row.cell(columns.lead())).matches()) {
-            firstTotals = row;
+        rowCount++;
+        if (columns.hasUnnamedFirst()) {
+            long count = firstRow.cells().get(0).equals("1") ? rowCount : rowCount - 1;
+            labelsCountRows &= row.cells().get(0).equals(Long.toString(count));
+            columns.checkUnnamed(row, 0, labelledRows);
         }
+        if (!columns.lead().isDeclared()
+                && TOTALS.matcher(row.cell(columns.lead())).matches()) {
+            doubt(row, row.cell(columns.lead()), List.of(columns.lead()));
+        }
+        if (row.escapeAdvice() != null) {
+            escapes.add(row.line(), "a backslash may be misread", row.escapeAdvice());
+        }
+        row.cells().forEach(cell -> observeApostrophe(row.line(), cell));
         if (columns.all().size() > 1 && row.isPhrase()) {
             firstPhrase = firstPhrase == null ? row : firstPhrase;
         } else if (firstPhrase != null) {
@@ -50,39 +68,56 @@ final class TableAnalysis {
         columns.all().forEach(column -> column.observe(row, columns.keys().contains(column)));
     }
 
+    private void observeApostrophe(long line, String cell) {
+        if (cell.indexOf('\'') >= 0 && PROTECTED_FORMULA.matcher(cell).find()) {
+            String remedy = "if gramme export added it, export again with --keep-formulas";
+            apostrophes.add(line, "an apostrophe before a formula is stored", remedy);
+        }
+    }
+
     void finish(Console console) {
+        escapes.warn(console);
+        invalidRows.reject(rowCount);
         swallowedRows.finish(console);
-        rejectDoubtfulRows();
+        doubtFirstAndLastRows();
+        doubtfulRows.reject(rowCount);
+        if (!labelsCountRows) {
+            labelledRows.reject(rowCount);
+        }
         checkRoundedNumbers(console);
         columns.keys().forEach(TableAnalysis::rejectFractions);
         rejectAmbiguousPoints();
-        console.note("header at line " + layout.line() + ", separator " + layout.quotedSeparator() + ", columns: "
+        console.note((layout.line() == 0 ? "no header" : "header at " + layout.source()) + ", separator "
+                + layout.quotedSeparator() + ", columns: "
                 + columns.all().stream()
                         .map(column -> PrintableName.escapeControls(column.name) + " (" + column.type().label + ")")
                         .collect(Collectors.joining(", ")));
-        if (hasRowLabels) {
-            console.warn("the first column has no name, so it is skipped; --rename 1=NAME keeps it, and --skip-column 1"
-                    + " confirms this");
+        if (labelsCountRows && columns.hasUnnamedFirst()) {
+            console.warn("the first column has no name and only counts the rows, so it is skipped; --rename 1=NAME"
+                    + " keeps it, and --skip-column 1 confirms this");
         }
+        apostrophes.warn(console);
+        columns.all().forEach(column -> column.warnOfCentury(console));
         reportTextAmongNumbers(console);
         reportQuotedNumbers(console);
     }
 
-    /** Rejects rows that are valid, but unlikely to be meant as records: units, totals and footers. */
-    private void rejectDoubtfulRows() {
+    /** Finds rows that are valid, but unlikely to be meant as records: titles, units, totals and footers. */
+    private void doubtFirstAndLastRows() {
         if (firstRow == null || lastRow == null) {
             return;
         }
         Column key = columns.lead();
         if (!key.isDeclared()) {
-            if (firstTotals != null) {
-                throw notARecord(firstTotals, firstTotals.cell(key), List.of(key));
+            if (layout.line() == 0
+                    && (firstRow.equals(firstPhrase) || firstRow.firstValue().startsWith("# "))) {
+                doubt(firstRow, firstRow.firstValue(), List.of(key));
             }
             if (TOTALS.matcher(lastRow.firstValue()).matches()) {
-                throw notARecord(lastRow, lastRow.firstValue(), List.of(key));
+                doubt(lastRow, lastRow.firstValue(), List.of(key));
             }
             if (firstPhrase != null && !hasRecordAfterPhrase && !firstPhrase.equals(firstRow)) {
-                throw notARecord(firstPhrase, firstPhrase.firstValue(), List.of(key));
+                doubt(firstPhrase, firstPhrase.firstValue(), List.of(key));
             }
         }
         for (TableRow row : List.of(firstRow, lastRow)) {
@@ -92,7 +127,7 @@ final class TableAnalysis {
                     .filter(column -> row.equals(lastRow) || column.equals(key) || !column.hasFormattedNumbers())
                     .toList();
             if (odd.size() > 1 || odd.contains(key)) {
-                throw notARecord(row, row.cell(odd.get(0)), odd);
+                doubt(row, row.cell(odd.get(0)), odd);
             }
         }
     }
@@ -145,15 +180,13 @@ final class TableAnalysis {
         }
     }
 
-    private static CommandFailure notARecord(TableRow row, String value, List<Column> odd) {
-        return InputErrors.at(
+    private void doubt(TableRow row, String value, List<Column> odd) {
+        doubtfulRows.add(
                 row.line(),
-                "the row with " + InputErrors.quote(value) + " looks like units, totals or a footer, not like a record",
-                "pass " + row.skipOption() + " to ignore it, or "
-                        + odd.stream()
-                                .map(column -> column.option(ColumnType.TEXT))
-                                .collect(Collectors.joining(" "))
-                        + " to import it; --null COLUMN=TEXT declares a missing value");
+                "the row with " + InputErrors.quote(value) + " looks like units, totals or a note, not like a record",
+                odd.stream()
+                        .map(column -> column.option(ColumnType.TEXT))
+                        .collect(Collectors.joining(" ", "pass ", " to import it")));
     }
 
     private void reportTextAmongNumbers(Console console) {
@@ -166,7 +199,7 @@ final class TableAnalysis {
             if (cell != null) {
                 console.warn("line " + cell.line() + ": " + InputErrors.quote(cell.text())
                         + " is not a plain number, so the column " + InputErrors.quote(column.name) + " is text; "
-                        + column.numericAdvice(markersInText) + column.option(ColumnType.TEXT) + " confirms text");
+                        + column.option(ColumnType.TEXT) + " confirms text" + column.numericAdvice(markersInText));
             }
         }
     }

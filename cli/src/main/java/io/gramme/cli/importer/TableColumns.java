@@ -1,13 +1,19 @@
 package io.gramme.cli.importer;
 
 import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.data.JsonText;
+import io.gramme.cli.output.Console;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** The columns that a table's header and the options define. */
 final class TableColumns {
+    private static final String HEADER_ADVICE = ", or --header-line if the header is another line";
+
     private final TableLayout layout;
     private final TableOptions options;
 
@@ -19,12 +25,12 @@ final class TableColumns {
     private final List<Column> names;
     private final List<Column> keys;
 
-    TableColumns(TableLayout layout, RecordKeys recordKeys, TableOptions options) {
+    TableColumns(TableLayout layout, RecordKeys recordKeys, TableOptions options, Console console) {
         this.layout = layout;
         this.options = options;
         this.header = new ArrayList<>(layout.names());
-        options.newNames.forEach((column, name) -> header.set(positionOf(column), name));
-        options.skippedColumns.forEach(column -> skipped.add(positionOf(column)));
+        options.newNames.forEach((column, name) -> header.set(positionOf("--rename", column, console), name));
+        options.skippedColumns.forEach(column -> skipped.add(positionOf("--skip-column", column, console)));
         defineColumns();
         this.names = recordKeys.fields().stream().map(this::named).toList();
         this.keys = names.subList(0, recordKeys.keyFields().size());
@@ -51,7 +57,10 @@ final class TableColumns {
             }
             if (!seen.add(name)) {
                 throw InputErrors.at(
-                        layout.line(), "two columns have the name " + InputErrors.quote(name), columnAdvice(i));
+                        layout.line(),
+                        "two columns have the name " + InputErrors.quote(name),
+                        "pass --rename " + (i + 1) + "=NAME; otherwise, --skip-column " + (i + 1)
+                                + " discards a value in every row");
             }
             all.add(new Column(i, name, options.quotedText));
         }
@@ -60,13 +69,25 @@ final class TableColumns {
         }
     }
 
-    private static String columnAdvice(int index) {
-        return "pass --rename " + (index + 1) + "=NAME or --skip-column " + (index + 1);
-    }
-
-    private int positionOf(String column) {
-        int position = column.matches("[1-9]\\d{0,5}") ? Integer.parseInt(column) : Integer.MAX_VALUE;
-        return position <= header.size() ? position - 1 : indexOf(column, layout.names());
+    /** A number is a position, even if another column has it as its name. */
+    private int positionOf(String option, String column, Console console) {
+        List<String> original = layout.names();
+        int index = column.matches("[1-9]\\d{0,5}") ? Integer.parseInt(column) - 1 : Integer.MAX_VALUE;
+        if (index >= original.size()) {
+            return indexOf(column, original);
+        }
+        String name = original.get(index);
+        if (!name.equals(column) && original.contains(column)) {
+            if (option.equals("--skip-column") && !name.isEmpty() && Collections.frequency(original, name) == 1) {
+                throw CommandFailure.usage(
+                        option + " " + column + " may mean the column with that name or at that position",
+                        "pass " + option + " /" + column + " for the name, or"
+                                + InputErrors.option(option, JsonText.pointerTo(name)) + " for the position");
+            }
+            console.warn(option + " " + column + " means the column at that position; for the one with that name,"
+                    + " write /" + column);
+        }
+        return index;
     }
 
     private Column named(String name) {
@@ -78,8 +99,9 @@ final class TableColumns {
         if (index < 0) {
             throw InputErrors.at(
                     layout.line(),
-                    "the header has no column " + InputErrors.quote(name) + "; it has " + InputErrors.quote(candidates),
-                    "pass one of these names, or --header-line if the header is another line");
+                    (layout.line() == 0 ? "--columns" : "the header") + " has no column " + InputErrors.quote(name)
+                            + "; it has " + InputErrors.quote(candidates),
+                    "pass one of these names" + (layout.line() == 0 ? "" : HEADER_ADVICE));
         }
         return index;
     }
@@ -107,44 +129,55 @@ final class TableColumns {
         return header.get(0).isEmpty() && !skipped.contains(0);
     }
 
-    /** Fails unless the row fits the header and has a key. */
-    void requireRecord(TableRow row) {
-        String lead = row.cell(lead());
+    /** Adds the row to the defects unless it fits the header and has a key. */
+    void check(TableRow row, AffectedRows defects) {
+        Predicate<Column> repeatsName = column -> !row.cell(column).isEmpty()
+                && RecordKeys.isSameName(row.cell(column), layout.names().get(column.index));
+        // Unless the key field has identified the header, one equal cell proves nothing.
         if (options.headerLine == null
-                && !lead.isEmpty()
-                && RecordKeys.isSameName(lead, layout.names().get(lead().index))) {
-            throw row.failure(
-                    (keys.isEmpty() ? "the row with " : "the key ") + InputErrors.quote(lead)
-                            + " looks like a header, as does line " + layout.line(),
-                    "pass " + row.skipOption() + " if it repeats the header, or else --header-line " + layout.line()
-                            + " or --header-line " + row.line());
+                && repeatsName.test(lead())
+                && ((!keys.isEmpty() && layout.line() > 0) || all.stream().allMatch(repeatsName))) {
+            defects.add(
+                    row.line(),
+                    (keys.isEmpty() ? "the row with " : "the key ") + InputErrors.quote(row.cell(lead()))
+                            + " looks like a header, as does " + layout.source(),
+                    layout.line() == 0
+                            ? "omit --columns if the file has a header"
+                            : "pass --header-line " + layout.line() + " to import it, or the line of the real header");
         }
         for (int i = 1; i < row.cells().size(); i++) {
-            String cell = row.cells().get(i);
-            if (!cell.isEmpty() && (i >= header.size() || header.get(i).isEmpty()) && !skipped.contains(i)) {
-                throw row.failure(
-                        InputErrors.quote(cell) + " is in column " + (i + 1) + ", which has no name in line "
-                                + layout.line(),
-                        i < header.size()
-                                ? columnAdvice(i) + ", or --header-line if the header is another line"
-                                : "name the column, put values that contain " + layout.quotedSeparator()
-                                        + " in double quotes, or pass --header-line if the header is another line");
-            }
+            checkUnnamed(row, i, defects);
         }
         int width = Math.max(layout.width(), all.get(all.size() - 1).index + 1);
         if (row.cells().size() < width && !options.shortRows) {
-            throw row.failure(
+            defects.add(
+                    row.line(),
                     "the row with " + InputErrors.quote(row.firstValue()) + " has "
                             + row.cells().size() + " of " + width + " columns",
-                    "pass " + row.skipOption() + " to ignore it, or --short-rows if its last columns are empty");
+                    "pass --short-rows if its last columns are empty");
         }
         for (Column column : names) {
             if (row.cell(column).isBlank()) {
-                throw row.failure(
+                defects.add(
+                        row.line(),
                         "the row with " + InputErrors.quote(row.firstValue()) + " has no value in the column "
                                 + InputErrors.quote(column.name),
-                        "fill it in, or pass " + row.skipOption() + " to ignore the row");
+                        "fill it in, or choose other keys");
             }
+        }
+    }
+
+    void checkUnnamed(TableRow row, int i, AffectedRows defects) {
+        String cell = row.cells().get(i);
+        if (!cell.isEmpty() && (i >= header.size() || header.get(i).isEmpty()) && !skipped.contains(i)) {
+            String remedy = i < header.size()
+                    ? "pass --rename " + (i + 1) + "=NAME"
+                    : "name the column, or put values that contain " + layout.quotedSeparator() + " in double quotes";
+            defects.add(
+                    row.line(),
+                    InputErrors.quote(cell) + " is in column " + (i + 1) + ", which has no name in " + layout.source(),
+                    remedy + (layout.line() == 0 ? "" : HEADER_ADVICE),
+                    i < header.size() ? "--skip-column " + (i + 1) : "");
         }
     }
 }

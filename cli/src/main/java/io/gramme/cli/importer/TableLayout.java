@@ -7,8 +7,10 @@ import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * with some separator, so titles above it need no option. A line above it that is nearly as wide may be the real
  * header, and the match a value, so that is an error. Without a key field, the header is the first line with a value.
  *
+ * @param line 0 if the file has no header, and {@code --columns} has the names
  * @param offset the number of characters before the header
  * @param names the header's cells; empty for a column without a name
  */
@@ -52,12 +55,39 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
                 break;
             }
         }
+        if (!options.columns.isEmpty()) {
+            // Reading starts at the line break after sep=.
+            int offset = separatorLine.lookingAt() ? separatorLine.end() - 1 : 0;
+            List<String> names = options.columns.stream().map(RecordKeys::trim).toList();
+            return new TableLayout(0, offset, separatorOf(others, names.size(), options.shortRows), names);
+        }
         if (keyField == null) {
             boolean hasHint = options.headerLine == null && separatorLine.lookingAt();
             return firstOf(
                     others.stream().filter(row -> !hasHint || row.line > 1).toList());
         }
         throw noHeader(keyField, others);
+    }
+
+    /** The separator with which most lines have a number of columns, provided that no other comes close. */
+    private static char separatorOf(List<TableLayout> rows, int columns, boolean shortRows) {
+        Map<Character, Long> fittingLines = rows.stream()
+                .filter(row -> row.width() > 0 && row.width() <= columns)
+                .filter(row -> row.names.size() >= (shortRows ? Math.min(2, columns) : columns))
+                .collect(Collectors.groupingBy(TableLayout::separator, Collectors.counting()));
+        long most = fittingLines.values().stream().max(Long::compare).orElse(0L);
+        List<String> candidates = rows.stream()
+                .filter(row -> 2 * fittingLines.getOrDefault(row.separator, 0L) > most)
+                .map(row -> String.valueOf(row.separator))
+                .distinct()
+                .toList();
+        if (candidates.isEmpty()) {
+            String problem = "--columns names " + columns + " columns, which fits no line" + describeWidest(rows);
+            throw InputErrors.at(0, problem, "name each column, or pass --separator or --short-rows");
+        } else if (candidates.size() > 1 && columns > 1) {
+            throw InputErrors.at(0, "the separator may be any of " + InputErrors.quote(candidates), "pass --separator");
+        }
+        return candidates.get(0).charAt(0);
     }
 
     /** @param rows each line, split with each separator */
@@ -127,27 +157,34 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
         return names.stream().filter(name -> !name.isEmpty()).count();
     }
 
-    private static CommandFailure noHeader(String keyField, List<TableLayout> rows) {
-        String widest = rows.stream()
+    private static String describeWidest(List<TableLayout> rows) {
+        return rows.stream()
                 .max(Comparator.comparingLong(TableLayout::nameCount))
                 .map(row -> "; line " + row.line() + " has " + InputErrors.quote(row.names()))
                 .orElse("");
+    }
+
+    private static CommandFailure noHeader(String keyField, List<TableLayout> rows) {
         return new CommandFailure(
                 ExitCodes.ERROR,
-                "found no header with the column " + InputErrors.quote(keyField) + widest,
+                "found no header with the column " + InputErrors.quote(keyField) + describeWidest(rows),
                 "pass a column's name as --key-field; if the header was not recognized, pass --separator or"
                         + " --header-line");
     }
 
     private static List<String> firstRow(String text, char separator, TableOptions options) throws IOException {
         try {
-            TableRow row = new CsvRows(new StringReader(text), 1, separator, options).next();
+            TableRow row = new CsvRows(new StringReader(text), 1, separator, options, Dialect.dsbulk).next();
             return row == null
                     ? List.of()
                     : row.cells().stream().map(RecordKeys::trim).toList();
         } catch (CsvRows.InvalidRow notARow) {
             return List.of();
         }
+    }
+
+    String source() {
+        return line == 0 ? "--columns" : "line " + line;
     }
 
     String quotedSeparator() {

@@ -13,11 +13,18 @@ import picocli.CommandLine.Option;
 /** The options that settle how a CSV or TSV file is read. */
 final class TableOptions {
     @Option(
+            names = "--columns",
+            paramLabel = "NAME",
+            split = ",",
+            description = "The column names, separated by commas, of a file without a header.")
+    List<String> columns = new ArrayList<>();
+
+    @Option(
             names = "--type",
             paramLabel = "COLUMN=TYPE",
             description =
                     "Sets a column's type: text, boolean, number, decimal-comma (1.234,5), amount[:comma], percent[:comma] or"
-                            + " date[:FORMAT]. Repeatable.")
+                            + " date[:FORMAT[@YEAR]], where YEAR is the first that yy can mean. Repeatable.")
     List<String> typeOptions = new ArrayList<>();
 
     @Option(
@@ -44,9 +51,16 @@ final class TableOptions {
     List<String> skippedColumns = new ArrayList<>();
 
     @Option(
+            names = "--dialect",
+            paramLabel = "SOURCE",
+            description = "Reads backslashes as cqlsh, dsbulk or mysql writes them, or as text (none, the default).")
+    @Nullable
+    Dialect dialect;
+
+    @Option(
             names = "--escape",
             paramLabel = "CHAR",
-            description = "The character before a quote, separator, n or t in a value; usually a backslash.")
+            description = "The character before a quote, separator, n or t in a value (default: that of --dialect).")
     @Nullable
     Character escape;
 
@@ -96,6 +110,9 @@ final class TableOptions {
         if (escape != null && (escape == '"' || escape.equals(separatorChar))) {
             throw CommandFailure.usage(
                     "--escape must differ from the quote and the separator; doubled quotes need no option");
+        }
+        if (headerLine != null && !columns.isEmpty()) {
+            throw CommandFailure.usage("--columns and --header-line contradict each other; pass only one of them");
         }
         if (newNames.values().stream().anyMatch(String::isBlank)) {
             throw CommandFailure.usage("--rename needs a name after =; to ignore a column, pass --skip-column");

@@ -3,14 +3,20 @@ package io.gramme.cli.importer;
 import io.gramme.cli.command.CommandFailure;
 import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A row of a CSV or TSV file.
  *
  * @param line the line at which it starts
  * @param quoted the positions of the cells that are in quotes
+ * @param escapeAdvice the remedy if a backslash may mean something else than the options assume
  */
-record TableRow(long line, List<String> cells, BitSet quoted) {
+record TableRow(
+        long line,
+        List<String> cells,
+        BitSet quoted,
+        @Nullable String escapeAdvice) {
     String cell(Column column) {
         return column.index < cells.size() ? cells.get(column.index) : "";
     }
@@ -42,10 +48,6 @@ record TableRow(long line, List<String> cells, BitSet quoted) {
     boolean isPhrase() {
         return firstValue().contains(" ")
                 && cells.stream().filter(cell -> !cell.isEmpty()).count() == 1;
-    }
-
-    String skipOption() {
-        return "--skip-line " + line;
     }
 
     CommandFailure failure(String problem, String remedy) {

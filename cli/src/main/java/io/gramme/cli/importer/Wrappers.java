@@ -10,6 +10,7 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 enum Wrappers {
     mongodb("\\{\\s*\"\\$(oid|date|uuid|binary|number[A-Za-z]+)\"\\s*:"),
     dynamodb("^(\\{\\s*\"Item\"\\s*:\\s*)?\\{\\s*\"[^\"]*\"\\s*:\\s*\\{\\s*\"[SNB]\"\\s*:\\s*\"");
+
+    /** Occurs in each record of an incremental export of DynamoDB. */
+    static final String TIME_OF_CHANGE = "\"WriteTimestampMicros\"";
 
     /** The form of JavaScript's dates. Its fixed width keeps the times in order. */
     private static final DateTimeFormatter MILLISECONDS =
@@ -38,6 +42,23 @@ enum Wrappers {
                 : dynamodb.sign.matcher(record).lookingAt() ? dynamodb : null;
     }
 
+    /** Fails if a record belongs to one of the files of DynamoDB that do not list items. */
+    static void rejectOtherFile(String record, long line) {
+        String json = JsonText.compact(record);
+        Map<String, String> fields = JsonText.members(json);
+        if (fields.containsKey("Keys") && fields.getOrDefault("Metadata", "").contains(TIME_OF_CHANGE)) {
+            String problem = "this is an incremental export of DynamoDB, which lists changes and deletions";
+            throw InputErrors.at(line, problem, "import a full export");
+        } else if (fields.containsKey("dataFileS3Key") || fields.containsKey("manifestFilesS3Key")) {
+            throw InputErrors.at(line, "this is the manifest of a DynamoDB export", "import the files in data/");
+        } else if (json.contains("{\"PutRequest\":{\"Item\":")) {
+            String remedy = "extract its puts with jq -c '.[][].PutRequest | values', and pass --unwrap dynamodb";
+            throw InputErrors.at(line, "this is a request of DynamoDB's batch-write-item", remedy);
+        } else if (fields.getOrDefault("Items", "").startsWith("[") && fields.containsKey("Count")) {
+            throw InputErrors.at(line, "this is the output of a scan or query of DynamoDB", "pass --array Items");
+        }
+    }
+
     /** @throws IllegalArgumentException if a wrapper is invalid */
     String remove(String record) {
         if (this == mongodb) {
@@ -48,12 +69,15 @@ enum Wrappers {
         return map(item, Wrappers::fromAttribute);
     }
 
-    /** MongoDB Extended JSON v2. Types that JSON cannot express, such as regular expressions, keep their wrappers. */
+    /** MongoDB Extended JSON. Types that JSON cannot express, such as regular expressions, keep their wrappers. */
     private static String fromExtendedJson(String json) {
         if (json.startsWith("\"") || !json.contains("{\"$")) {
             return json;
         }
         Map<String, String> members = JsonText.members(json);
+        if (members.keySet().equals(Set.of("$binary", "$type"))) {
+            return toBinary("{\"base64\":" + members.get("$binary") + ",\"subType\":" + members.get("$type") + "}");
+        }
         String type = members.size() == 1 ? members.keySet().iterator().next() : "";
         String value = members.getOrDefault(type, "");
         return switch (type) {

@@ -56,7 +56,7 @@ class ImportAdviceTest {
             id,n,m¶1,`,x¶2,y,` | ~~ | --no-quotes | b/1  {`id`:1,`n`:`\\``,`m`:`x`}¶b/2  {`id`:2,`n`:`y`,`m`:`\\``}
             id,n¶1,`Main St¶Gent, BE` | ~~ | --type n=text | b/1  {`id`:1,`n`:`Main St\\nGent, BE`}
             id,n¶1,`a¶b,c`¶2,`d¶e` | ~~ | --type n=text | b/1  {`id`:1,`n`:`a\\nb,c`}¶b/2  {`id`:2,`n`:`d\\ne`}
-            id,n¶1,`say \\`hi\\`\\n`¶2,\\N¶3,a\\,b | ~~ | --escape '\\' | b/1  {`id`:1,`n`:`say \\`hi\\`\\n`}¶b/2  {`id`:2,`n`:null}¶b/3  {`id`:3,`n`:`a,b`}
+            id,n¶1,`say \\`hi\\`\\n`¶2,\\N¶3,a\\,b | ~~ | --dialect mysql | b/1  {`id`:1,`n`:`say \\`hi\\`\\n`}¶b/2  {`id`:2,`n`:null}¶b/3  {`id`:3,`n`:`a,b`}
             id,n¶NA,NA¶b,-¶c,NA¶d,1 | ~~ | --null NA --null=- | b/NA  {`id`:`NA`,`n`:null}¶b/b  {`id`:`b`,`n`:null}¶b/c  {`id`:`c`,`n`:null}¶b/d  {`id`:`d`,`n`:1}
             id,n,m¶a,NA,NA¶b,1,2¶c,3,4 | ~~ | --null NA | b/a  {`id`:`a`,`n`:null,`m`:null}¶b/b  {`id`:`b`,`n`:1,`m`:2}¶b/c  {`id`:`c`,`n`:3,`m`:4}
             id,n,land¶a,NA,NA¶b,1,BE | ~~ | --null n=NA | b/a  {`id`:`a`,`n`:null,`land`:`NA`}¶b/b  {`id`:`b`,`n`:1,`land`:`BE`}
@@ -100,7 +100,7 @@ class ImportAdviceTest {
     @CsvSource(delimiterString = " | ", quoteCharacter = '~', textBlock = """
             a,b¶x,1:2 | --key-field a --key-field /b | b/x:1:2  {`a`:`x`,`b`:`1:2`}
             a,b¶x:y,1 | --key-field a --key-field b --key-separator / | b/x:y/1  {`a`:`x:y`,`b`:1}
-            sep=;¶;¶a;b¶¶x;y¶x;y | --row-numbers | b/1  {`a`:`x`,`b`:`y`}¶b/2  {`a`:`x`,`b`:`y`}
+            sep=;¶;¶a;b¶¶X;y¶X;y | --row-numbers | b/1  {`a`:`X`,`b`:`y`}¶b/2  {`a`:`X`,`b`:`y`}
             ,n¶Fiat,2 | --rename 1=id | b/Fiat  {`id`:`Fiat`,`n`:2}
             a,b¶1,`x¶y,z,w` | --row-numbers | b/1  {`a`:1,`b`:`x\\ny,z,w`}
             id,n,m¶a,1,2 | --skip-column M | b/a  {`id`:`a`,`n`:1}

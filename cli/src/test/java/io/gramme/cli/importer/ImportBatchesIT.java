@@ -167,4 +167,30 @@ class ImportBatchesIT {
         }
         assertThat(stored).containsExactlyInAnyOrderElementsOf(values);
     }
+
+    @Test
+    void aConflictFirstSuggestsAnotherBucket() throws IOException {
+        on(BATCH, 200, "{'results':[{'status':412},{'status':204}]}");
+        on("GET /v1/kv/b/1", 200, "{'siblings':[{'contentType':'application/json','value':{'id':7}}]}");
+
+        assertThat(importText(records(2), "--row-numbers").err())
+                .containsSubsequence("another --bucket", "up to 2 keys", "--skip-existing", "--replace");
+    }
+
+    /** No parser accepts the second response, which has a duplicate member and a number beyond {@code BigDecimal}. */
+    @Test
+    void finishesSingleRequestsAndSavesTheCheckpointIfABatchThrows() throws IOException {
+        on(BATCH, 200, "{'results':[" + "{'status':204},".repeat(199) + "{'status':503}]}");
+        node.enqueue(BATCH, 200, Map.of(), "{\"a\":1e9999999999,\"a\":1}");
+        on("PUT /v1/kv/b/200", 204, "");
+        Result failed = importText(records(201), "--key-field=id", "--outstanding=16");
+        assertThat(failed.code()).isNotZero();
+
+        on(BATCH, 200, "{'results':[{'status':204}]}");
+        on("GET /v1/kv/b/200", 200, "{}");
+        assertThat(importText(records(201), "--key-field=id", "--outstanding=16")
+                        .err())
+                .contains("resuming after line 200");
+        assertThat(failed.err()).contains("wrote at least 200 values");
+    }
 }

@@ -243,7 +243,7 @@ class ImportOutcomesIT {
     void aConflictReportsItsKeyAndTheWritesAndLeavesNoCheckpoint() throws IOException {
         givenStored("1");
         Result result = importText("id\nl\nm\nk\n", "--key-field=id");
-        assertThat(result.err()).contains("(key \"b/k\")", "wrote at least 2 values", "whole value", "expiry");
+        assertThat(result.err()).contains("(key \"b/k\")", "wrote at least 2 values", "whole stored value", "expiry");
         assertThat(dir.resolve("home/progress").toFile().list()).isNullOrEmpty();
     }
 

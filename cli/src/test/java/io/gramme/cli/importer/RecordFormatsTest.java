@@ -144,7 +144,7 @@ class RecordFormatsTest {
             id,a;id¶1,2                   | line 1: the separator of the header may be ',' or ';' | --separator
             id,n,n¶1,2,3                  | line 1: two columns have the name 'n' | rename
             Id,ID¶1,2                     | line 1: 'id' matches several fields | exactly
-            id,report¶id,n¶1,2            | line 2: the key 'id' looks like a header | --header-line 2
+            id,report¶id,n¶1,2            | line 2: the key 'id' looks like a header | the real header
             id,n¶1,'a¶b'¶¶2,x,y           | line 5: 'y' is in column 3, which has no name | double quotes
             id,n¶1,a¶Printed on Monday    | line 3: the row with 'Printed on Monday' has 1 of 2 | --skip-line 3
             id,n¶,kg¶1,2                  | line 2: the row with 'kg' has no value in the column 'id' | --skip-line 2
@@ -173,8 +173,8 @@ class RecordFormatsTest {
             {'id':1}¶{'id':2,'n':         | line 2: invalid JSON | ends too early
             [{'id':1},¶[2]]               | line 2: a record must be a JSON object | {'id':…}
             {'data':[{'id':1}]}           | line 1: the record has no field 'id'; its fields are 'data' | --array
-            {'id':1}¶{'id':null}          | line 2: the field 'id' is null | whole number
-            {'id':1.0}                    | line 1: the field 'id' is 1.0 | whole number
+            {'id':1}¶{'id':null}          | line 2: the field 'id' is null | a number or
+            {'id':true}                   | line 1: the field 'id' is true | a number or
             {'id':''}                     | line 1: the field 'id' is '' | non-empty
             {'id':1,'id':2}               | line 1: the field 'id' appears twice | remove
             """)
