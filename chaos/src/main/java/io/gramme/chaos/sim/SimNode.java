@@ -162,6 +162,7 @@ public final class SimNode<P> {
 
     private static boolean isInspection(StackWalker.StackFrame frame) {
         return frame.getClassName().endsWith(".ReplicaInspector")
+                || frame.getClassName().endsWith(".KeyCopies")
                 || frame.getClassName().endsWith(".StoreSampler")
                 || frame.getClassName().endsWith(".StrongEventCheck")
                 || (frame.getClassName().endsWith(".ReplayRead")

@@ -146,7 +146,7 @@ class SlowReadsTest {
 
     @Test
     @Tag("full")
-    void aStrongRequestWaitsAgainIfItsRecordWasEvictedDuringABackoff() throws IOException {
+    void otherReadsDoNotEvictTheRecordOfARequestInFlight() throws IOException {
         ClusterShape shape = ClusterShape.of(3).withStore(16 << 20, 1 << 20);
         cluster = Cluster.bootstrapped(
                 new Simulation(8, Trace.hashOnly()), shape, new BootstrappedDisks(), NodeMetrics.NONE);

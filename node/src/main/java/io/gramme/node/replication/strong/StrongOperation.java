@@ -23,7 +23,6 @@ import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.storage.KeySpace;
-import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
@@ -266,7 +265,7 @@ final class StrongOperation implements RequestTimer.Timed {
 
         void send() {
             if (local) {
-                proposeWhenCached();
+                proposer.propose(job, proposal, this::onOutcome);
                 return;
             }
             dependencies.shard().ports.metrics().forwarded();
@@ -285,26 +284,6 @@ final class StrongOperation implements RequestTimer.Timed {
                             propose,
                             (job.deadlineNanos - dependencies.shard().nowNanos()) / 1_000_000,
                             this);
-        }
-
-        /** The request has waited for its record once, but other reads can evict that during a backoff or a forward. */
-        private void proposeWhenCached() {
-            Prefetcher prefetcher = dependencies.shard().prefetcher();
-            if (prefetcher.mustWait(job.key, Prefetcher.Part.RECORD)) {
-                prefetcher.whenCached(
-                        job.key,
-                        Prefetcher.Part.RECORD,
-                        proposal.command().content().value().length(),
-                        this::propose);
-            } else {
-                propose();
-            }
-        }
-
-        private void propose() {
-            if (!ended) {
-                proposer.propose(job, proposal, this::onOutcome);
-            }
         }
 
         /** Receipts recognise a replaced attempt, so each one may start until the request's deadline. */

@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage;
 
+import java.util.stream.Stream;
 import io.gramme.ring.Key;
 import java.util.List;
 import java.util.function.Consumer;
@@ -43,6 +44,9 @@ public interface Prefetcher {
     default boolean mustWait(Key key, Part part) {
         return false;
     }
+
+    /** Sets the keys of the requests in flight, whose later steps must not wait even if many other keys are read. */
+    default void retain(Supplier<Stream<Key>> keys) {}
 
     /** Whether so much is waiting for the disk that a request should be rejected if it has to wait. */
     default boolean isFull() {

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.shard;
 
+import java.util.stream.Stream;
 import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.runtime.Timers;
@@ -32,6 +33,10 @@ public final class InFlightRequests {
         Tracked<R> request = new Tracked<>(key, budgetMillis, onResult, failure);
         requests.add(request);
         return request;
+    }
+
+    Stream<Key> keys() {
+        return requests.stream().map(request -> request.key);
     }
 
     private void onFailure(Work work, @Nullable Key key) {

@@ -116,6 +116,7 @@ public final class Shard {
     public void open(ShardStore openedStore) {
         store = openedStore;
         prefetcher = openedStore.records().storage().prefetcher();
+        prefetcher.retain(inFlight::keys);
     }
 
     /** Sets the source of each bucket's secondary indexes, whose limits writes must respect. Call before serving. */

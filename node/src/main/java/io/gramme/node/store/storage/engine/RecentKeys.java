@@ -1,5 +1,10 @@
 package io.gramme.node.store.storage.engine;
 
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import io.gramme.ring.Key;
 import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.IndexLookup;
 import io.gramme.node.store.storage.KeySpace;
@@ -17,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: an entry equals what the index and the log hold, except that a merge may have dropped a removal.
  *
  * <p>There are two generations. A key that is used moves to the young one, and the old one is dropped whenever the young
- * one is full or has reached its age.
+ * one is full or has reached its age. The keys of requests in flight are kept, up to the size of another generation,
+ * because other keys can fill both while a request waits for a peer.
  */
 final class RecentKeys {
     static final long GENERATION_NANOS = 5_000_000_000L;
@@ -35,6 +41,7 @@ final class RecentKeys {
     /** The young slot that was used last. A task uses one key many times in a row. */
     private @Nullable Slot last;
 
+    private Supplier<Stream<Key>> keysInFlight = Stream::empty;
     private boolean enabled;
     private long youngBytes;
     private long youngNanos;
@@ -83,16 +90,33 @@ final class RecentKeys {
     /** Starts or stops keeping keys. Either drops them all. */
     void setEnabled(boolean newEnabled) {
         enabled = newEnabled;
+        young.clear();
         rotate();
-        rotate();
+    }
+
+    void retain(Supplier<Stream<Key>> keys) {
+        keysInFlight = keys;
     }
 
     void age(long nowNanos) {
         youngNanos += Math.max(0, Math.min(MAX_GAP_NANOS, nowNanos - lastNanos));
         lastNanos = nowNanos;
         if (youngNanos >= GENERATION_NANOS) {
-            rotate();
+            evict();
         }
+    }
+
+    /** Drops the old generation, except for the keys in flight. */
+    private void evict() {
+        Set<Long> hashes = keysInFlight.get().map(Key::hash).collect(Collectors.toSet());
+        long freeBytes = GENERATION_BYTES;
+        for (Slot slot : old.keySet()) {
+            if (hashes.contains(IndexKey.hash(slot.indexKey)) && slot.bytes() <= freeBytes) {
+                freeBytes -= slot.bytes();
+                young.put(slot, slot);
+            }
+        }
+        rotate();
     }
 
     private void rotate() {
@@ -136,7 +160,7 @@ final class RecentKeys {
 
     private void add(Slot slot) {
         if (youngBytes >= GENERATION_BYTES) {
-            rotate();
+            evict();
         }
         young.put(slot, slot);
         youngBytes += slot.bytes();
@@ -165,7 +189,7 @@ final class RecentKeys {
             slot.records[IndexKey.spaceCode(indexKey)] = record;
             youngBytes += bytesOf(record);
             if (youngBytes >= GENERATION_BYTES) {
-                rotate();
+            evict();
             }
         }
     }

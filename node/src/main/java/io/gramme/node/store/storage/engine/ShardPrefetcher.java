@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import java.util.stream.Stream;
 import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.runtime.Clock;
@@ -197,6 +198,11 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
             Part needed = part == Part.HEADER && isIndexed.test(key) ? Part.RECORD : part;
             read.readEach(SPACES, space -> keyReader.read(space, key, needed));
         });
+    }
+
+    @Override
+    public void retain(Supplier<Stream<Key>> keys) {
+        recentKeys.retain(keys);
     }
 
     @Override
