@@ -115,7 +115,7 @@ public final class ShardRegions implements RelayLog, RegionPushes {
     /** Sets the records to push, when the store opens or this node's identity changes. */
     public void open(RecordStore records, MerkleTrees trees, Partitions hashSpace) {
         boolean firstOpen = contents == null;
-        PartitionContents opened = new PartitionContents(hashSpace, records.storage(), trees);
+        PartitionContents opened = new PartitionContents(hashSpace, records, trees);
         contents = opened;
         service.open(new OpenRecords(records, opened));
         links.values().forEach(link -> link.setContents(opened));

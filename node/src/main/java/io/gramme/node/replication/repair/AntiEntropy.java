@@ -130,7 +130,7 @@ public final class AntiEntropy {
     public void open(RecordStore records, MerkleTrees trees, Partitions hashSpace, int[] shardPartitions) {
         // Cancel running exchanges, because they merge under the previous identity.
         List.copyOf(running.values()).forEach(exchange -> exchange.cancel("this node has a new identity"));
-        PartitionContents contents = new PartitionContents(hashSpace, records.storage(), trees);
+        PartitionContents contents = new PartitionContents(hashSpace, records, trees);
         localReplica = new LocalReplica(records, contents);
         service.open(contents);
         partitions = shardPartitions.clone();

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.repair;
 
+import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.base.isolation.Work;
 import io.gramme.node.cluster.transport.AntiEntropyMessage;
@@ -35,12 +36,14 @@ public final class PartitionContents {
     static final int PAGE_KEYS = 1024;
 
     private final Partitions partitions;
+    private final RecordStore store;
     private final Storage storage;
     private final MerkleTrees trees;
 
-    public PartitionContents(Partitions partitions, Storage storage, MerkleTrees trees) {
+    public PartitionContents(Partitions partitions, RecordStore store, MerkleTrees trees) {
         this.partitions = partitions;
-        this.storage = storage;
+        this.store = store;
+        this.storage = store.storage();
         this.trees = trees;
     }
 
@@ -212,7 +215,10 @@ public final class PartitionContents {
     /** A key whose record may have to be sent. */
     public record Candidate(Key key, long versionHash, int payloadBytes) {}
 
-    /** Returns the keys with a hash. The hash may come from a peer, so it need not belong to the partition. */
+    /**
+     * Returns the keys with a hash. The hash may come from a peer, so it need not belong to the partition. Keys of
+     * dropped buckets are omitted, or a peer that has already removed them would receive them all again.
+     */
     public List<Candidate> keysOf(int partition, long keyHash) throws Interrupted {
         List<Candidate> keys = new ArrayList<>();
         if (partitions.of(keyHash) != partition) {
@@ -220,7 +226,9 @@ public final class PartitionContents {
         }
         try (Cursor cursor = storage.scanFrom(KeySpace.LIVE, partition, keyHash)) {
             while (cursor.next() && cursor.key().hash() == keyHash) {
-                keys.add(new Candidate(cursor.key(), cursor.header().versionHash(), cursor.payloadBytes()));
+                if (!store.isDropped(cursor.key())) {
+                    keys.add(new Candidate(cursor.key(), cursor.header().versionHash(), cursor.payloadBytes()));
+                }
             }
             checkNotInterrupted(cursor);
         }

@@ -51,7 +51,7 @@ class LargeLeavesTest {
             new TreeKey(3, 4));
     private final RecordStore records = TrustedRecords.of(
             scans.instrument(trees), node.records.identity(), SipHash.withKey(1, 2), RecordStore.LedgerLookup.NONE);
-    private final PartitionContents contents = new PartitionContents(ONE_PARTITION, records.storage(), trees);
+    private final PartitionContents contents = new PartitionContents(ONE_PARTITION, records, trees);
 
     @BeforeEach
     void fill() {
@@ -75,11 +75,19 @@ class LargeLeavesTest {
     }
 
     @Test
+    void sendsNoRecordOfADroppedBucket() throws Exception {
+        records.setDroppedKeys(key -> !key.equals(KEYS.get(1)));
+
+        assertThat(contents.keysOf(0, HASHES[0])).isEmpty();
+        assertThat(contents.records(0, HASHES).records()).hasSize(1);
+    }
+
+    @Test
     void findsNothingForAHashOfAnotherPartition() throws Exception {
         Key key = fixture.keys(1, 1).get(0);
         fixture.storeOn(0, key, RepairFixture.record(1, 1, "v"));
         PartitionContents multiPartition = new PartitionContents(
-                fixture.cluster.ring().shape().partitions(), node.merkleStorage, node.merkleStorage);
+                fixture.cluster.ring().shape().partitions(), node.records, node.merkleStorage);
         assertThat(multiPartition.keysOf(1, key.hash())).hasSize(1);
         assertThat(multiPartition.keysOf(0, key.hash())).isEmpty();
     }
