@@ -45,6 +45,10 @@ final class SimReadFile implements ReadFile {
         }
         files.beforeRead(path, position, length);
         files.pageCache().read(path, inode.id, position, length, true);
+        if (path.endsWith(".run") && length > 0 && position + length <= inode.visible.length()) {
+            // Copying the pages of the index would take a tenth of a simulation's time.
+            return inode.visible.view(position, length);
+        }
         ByteBuffer bytes = ByteBuffer.allocate(length);
         inode.visible.read(position, bytes);
         return bytes.flip();
