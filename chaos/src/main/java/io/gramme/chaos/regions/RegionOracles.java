@@ -1,5 +1,6 @@
 package io.gramme.chaos.regions;
 
+import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RequestTap;
 import io.gramme.chaos.cluster.RunningNode;
@@ -108,10 +109,16 @@ public final class RegionOracles implements RequestTap {
                 lagCheck.onAcknowledged(node, request.key(), written);
             }
         });
-        return independence.isCoveredLocally(node, request.key(), request.context())
-                ? observer.andThen(
-                        observeIfLocal(node, request.key(), request.options().regions(), true))
-                : observer;
+        if (!independence.isCoveredLocally(node, request.key(), request.context())) {
+            return observer;
+        }
+        Consumer<WriteResult> local = observeIfLocal(node, request.key(), request.options().regions(), true);
+        return observer.andThen(result -> {
+            // A node must refuse a write that its client has cancelled.
+            if (!(result instanceof RequestFailure && request.deadline().isAbandoned())) {
+                local.accept(result);
+            }
+        });
     }
 
     @Override

@@ -39,6 +39,7 @@ final class FaultInjector {
 
     private final BitSet switchedOff = new BitSet();
     private final Map<Integer, String> startFailures = new TreeMap<>();
+    private boolean healed;
     private boolean delaysNameIndexBuilds;
     private long capacityBytes = Long.MAX_VALUE;
 
@@ -355,6 +356,7 @@ final class FaultInjector {
 
     /** Ends all faults and upgrades every machine to the newest release. The {@code deadMachine} one stays dead. */
     void heal(int deadMachine) {
+        healed = true;
         delaysNameIndexBuilds = false;
         network.heal();
         network.keyFaults().heal();
@@ -376,6 +378,15 @@ final class FaultInjector {
                 machine.kill(Crash.syncedOnly());
             }
         }
+    }
+
+    /** Runs a task after a delay, unless the faults have ended by then. The later phases need a stable cluster. */
+    void unlessHealed(Duration delay, Runnable task) {
+        cluster.simulation().loop().schedule(delay.toNanos(), "operator", () -> {
+            if (!healed) {
+                task.run();
+            }
+        });
     }
 
     private boolean isStopping(int index) {

@@ -1,5 +1,6 @@
 package io.gramme.chaos.swarm;
 
+import io.gramme.node.replication.coordinator.shard.RequestTimer;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.reach.CoverageEvent;
@@ -96,7 +97,9 @@ final class LimitFaults {
     /** Once the clients have stopped, the memory budget of every node must return to zero. */
     void checkMemoryIsFree() {
         run.enterPhase("waiting for the memory budgets to empty");
-        long endNanos = run.loop.nowNanos() + RELEASE_TIME.toNanos();
+        // A write whose reply was lost to an exception keeps its record until its overtime ends.
+        long overtimeNanos = run.plan.has(Action.KEY_FAULT) ? RequestTimer.MAX_OVERTIME_NANOS : 0;
+        long endNanos = run.loop.nowNanos() + RELEASE_TIME.toNanos() + overtimeNanos;
         for (SimNode<RunningNode> machine : cluster.machines()) {
             while (!reservedBytes(machine).isEmpty() && run.loop.nowNanos() < endNanos) {
                 cluster.run(Duration.ofMillis(100));

@@ -86,8 +86,7 @@ final class Operators {
             if (!edits.isEmpty()) {
                 commit(adminNode, edits);
             } else if (mayProvision && provision(ring, random)) {
-                Runnable retry = () -> attemptChange(random.fork("hired"), false);
-                cluster.simulation().loop().schedule(PROVISION_DELAY.toNanos(), "operator", retry);
+                faults.unlessHealed(PROVISION_DELAY, () -> attemptChange(random.fork("hired"), false));
             }
         }
     }

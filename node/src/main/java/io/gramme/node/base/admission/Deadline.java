@@ -63,6 +63,10 @@ public final class Deadline {
         abandoned = pauses != null;
     }
 
+    public boolean isAbandoned() {
+        return abandoned;
+    }
+
     public boolean hasPassed() {
         return remainingMillis() <= 0;
     }
