@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator;
 
+import io.gramme.node.cluster.transport.RelayMessage;
 import static io.gramme.node.cluster.buckets.RegionQuorum.EACH;
 import static io.gramme.node.cluster.buckets.RegionQuorum.LOCAL;
 import static io.gramme.node.cluster.buckets.RegionQuorum.MAJORITY;
@@ -173,6 +174,25 @@ class RegionQuorumSimTest {
                     .hasSizeGreaterThanOrEqualTo(2);
         }
         assertThat(regions.relayOutcomes).isEmpty();
+    }
+
+    @Test
+    void aConsistentReadNamesTheRegionsThatItReadAndNotThoseThatItRepaired() {
+        regions = TestRegions.threeRegions();
+        regions.putOnlyIn("eu", "a");
+        regions.owners("sa").forEach(owner -> owner.logWriter.pause());
+        regions.setFault("us", Fault.REQUEST_LOST);
+        regions.cluster.network.setTap((message, bytes) -> {
+            if (message instanceof RelayMessage.RegionCopy) {
+                regions.setFault("us", Fault.NONE);
+            }
+        });
+
+        ReadResult result =
+                euOwner().get(new ReadRequest(KEY, null, null, 2_000, true, null, "r").withRegions(MAJORITY));
+
+        assertThat(((ReadResult.Found) result).achievedQuorum().regions().reached())
+                .containsExactly("eu", "sa");
     }
 
     @Test

@@ -236,7 +236,7 @@ public final class MultiRegionRead {
                 && !record.siblings().isEmpty()) {
             repairLocally(record, true, failure -> {
                 if (failure == null) {
-                    writeBack(record, achieved);
+                    writeBack(record, result);
                 } else {
                     onRead.accept(new QuorumRead.Failed(failure));
                 }
@@ -280,8 +280,11 @@ public final class MultiRegionRead {
                 .start();
     }
 
-    /** Stores the record on R owners of each region that returned less, so that no later read of this kind does. */
-    private void writeBack(KeyRecord record, AchievedQuorum achieved) {
+    /**
+     * Stores the record on R owners of each region that returned less, so that no later read of this kind does. The
+     * result still names the regions that were read, which need not be the first to store the record.
+     */
+    private void writeBack(KeyRecord record, QuorumRead.Merged result) {
         RegionWait wait = new RegionWait(shard, route, requirement, deadlineNanos);
         byte[] encoded = null;
         for (RemoteRead regionRead : regionReads) {
@@ -301,7 +304,7 @@ public final class MultiRegionRead {
                 () -> true,
                 () -> onRead.accept(
                         wait.isReached()
-                                ? new QuorumRead.Merged(record, achieved.withRegions(wait.achievedRegions()))
-                                : new QuorumRead.Failed(wait.recordMiss(Operation.GET, Outcome.NONE, ""))));
+                                ? result
+ : new QuorumRead.Failed(wait.recordMiss(Operation.GET, Outcome.NONE, ""))));
     }
 }
