@@ -24,6 +24,8 @@ final class JoinNotices {
                         + " in its configuration; the ring's name is in use");
             }
             reportRegion(events, ring, profile.region());
+        } else if (members.hasDeparted(self)) {
+            events.report("this node was removed from the ring; to use its machine again, empty its data directory");
         } else if (members.byName(name).isPresent()) {
             events.reportAlarm("the ring has a node " + name + " with another identity, so this node is named "
                     + displayName
