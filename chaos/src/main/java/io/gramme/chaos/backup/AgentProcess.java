@@ -119,7 +119,7 @@ final class AgentProcess implements AgentPorts {
             }
         };
         Consumer<String> fail = reason -> end.accept(() -> onFailure.accept(reason));
-        boolean sent = send(documents -> documents.sourceRefusal().ifPresentOrElse(fail, () -> {
+        boolean sent = send(FeatureLevel.BACKUPS, documents -> documents.sourceRefusal().ifPresentOrElse(fail, () -> {
             JsonNode source = documents.source();
             backup.tap.onSource(source.path("time").asLong() + backup.settings.sourceLifetimeMillis());
             end.accept(() -> onResponse.accept(source));
@@ -130,7 +130,8 @@ final class AgentProcess implements AgentPorts {
     @Override
     public void reportProgress(JsonNode progress) {
         backup.tap.onProgress(progress);
-        send(documents -> documents.reportProgress(progress, Deadline.NONE, replication -> {}));
+        int level = progress.has("standbyFor") ? FeatureLevel.BACKUP_AGENTS : FeatureLevel.BACKUPS;
+        send(level, documents -> documents.reportProgress(progress, Deadline.NONE, replication -> {}));
     }
 
     @Override
@@ -139,11 +140,11 @@ final class AgentProcess implements AgentPorts {
     }
 
     /** Sends an admin request to a random node. Returns {@code false} if it is refused at once. */
-    private boolean send(Consumer<BackupDocuments> request) {
+    private boolean send(int featureLevel, Consumer<BackupDocuments> request) {
         List<RunningNode> nodes = backup.cluster.running();
         RunningNode node = nodes.isEmpty() ? null : nodes.get(random.nextInt(nodes.size()));
         Ring ring = node == null ? null : node.ring();
-        if (node == null || ring == null || !ring.level().allows(FeatureLevel.BACKUPS)) {
+        if (node == null || ring == null || !ring.level().allows(featureLevel)) {
             return false;
         }
         node.loops().get(0).execute(() -> request.accept(BackupWiring.documents(node.node())));

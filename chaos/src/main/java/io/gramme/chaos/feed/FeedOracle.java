@@ -251,10 +251,9 @@ final class FeedOracle {
     private boolean predatesAcceptedLoss(ConsumerState.@Nullable SavedCursor saved) {
         FeedCursor cursor = saved == null ? null : FeedCursorCodec.decode(saved.bytes());
         Ring ring = storeSampler.ring();
-        return cursor != null
-                && ring != null
-                && cursor.strongSince() != 0
-                && cursor.strongSince() != ring.level().strongSince();
+        // A connection may have outlasted the enabling of strong keys without a new cursor.
+        long since = cursor == null || cursor.strongSince() == 0 ? storeSampler.firstStrongSince() : cursor.strongSince();
+        return ring != null && since != 0 && since != ring.level().strongSince();
     }
 
     /** A node that has not received the ring of a recovery yet also refuses the cursors from after it. */

@@ -1,5 +1,9 @@
 package io.gramme.chaos.regions;
 
+import io.gramme.node.base.runtime.sim.SimLoop;
+import io.gramme.node.api.http.exchange.Call;
+import java.util.Set;
+import java.util.HashSet;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RequestTap;
@@ -40,6 +44,7 @@ public final class RegionOracles implements RequestTap {
     private final ReportedLagCheck lagCheck;
     private final WanTrafficCheck wanTraffic;
     private final Map<NodeId, String> regionByNode = new HashMap<>();
+    private final Set<String> steppedMachines = new HashSet<>();
     private boolean faultless;
     private int lossCount;
 
@@ -82,6 +87,10 @@ public final class RegionOracles implements RequestTap {
         faultless = false;
     }
 
+    public void onClockStep(int machine) {
+        steppedMachines.add(cluster.machine(machine).name());
+    }
+
     /** Call when a region has lost what its disks received in a period. */
     public void onLoss(String region, long fromNanos, long untilNanos) {
         responderTracker.onLoss(region, fromNanos, untilNanos);
@@ -114,11 +123,22 @@ public final class RegionOracles implements RequestTap {
         }
         Consumer<WriteResult> local = observeIfLocal(node, request.key(), request.options().regions(), true);
         return observer.andThen(result -> {
-            // A node must refuse a write that its client has cancelled.
-            if (!(result instanceof RequestFailure && request.deadline().isAbandoned())) {
+            if (!(result instanceof RequestFailure failure && wasTooLate(node, request, failure))) {
                 local.accept(result);
             }
         });
+    }
+
+    /**
+     * Whether a write was rightly refused before it began: its client cancelled it, or its node has seen a stall
+     * without a fault. A clock step looks like one, and so does the time that the simulator spends on a slow disk.
+     */
+    private boolean wasTooLate(RunningNode node, WriteRequest request, RequestFailure failure) {
+        SimLoop loop = cluster.simulation().loop();
+        boolean sawStall = steppedMachines.contains(node.machine()) || loop.runnableNanos() < loop.nowNanos();
+        return failure.reason() == RequestFailure.Reason.QUORUM_TIMEOUT
+                && failure.needed() == 0
+                && (sawStall || request.deadline().isAbandoned());
     }
 
     @Override

@@ -156,6 +156,8 @@ final class SafetyPhase {
             topology.regions().forEach(run.regionOracles::onFaultIn);
         } else if (step.action().isLocalFault() && !step.action().endsFault()) {
             run.regionOracles.onFaultIn(topology.regionOf(step.machine()));
+        } else if (step.action() == Action.CLOCK_STEP) {
+            run.regionOracles.onClockStep(step.machine());
         }
     }
 

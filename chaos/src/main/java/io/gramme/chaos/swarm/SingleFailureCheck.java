@@ -1,5 +1,8 @@
 package io.gramme.chaos.swarm;
 
+import io.gramme.node.cluster.membership.Condition;
+import java.util.stream.Collectors;
+import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.reach.CoverageEvent;
@@ -75,17 +78,29 @@ final class SingleFailureCheck {
         Claim claim = claims.get(random.nextInt(claims.size()));
         RunningNode observer = cluster.node(claim.observer);
         run.enterPhase("testing a claim about the failure of " + claim.member.name() + " after " + run.phase());
+        Set<Integer> untrusted = untrustedMembers(observer);
         cluster.machine(claim.victim).kill(Crash.syncedOnly());
         cluster.runUntil(TIMEOUT, () -> livenessOf(claim.member, observer) == Liveness.DEAD);
         if (claim.keepsQuorums) {
-            liveness.probeDefaults(claim.observer).stream()
-                    .limit(1)
-                    .forEach(failure -> report(observer, "claimed to keep its quorums, but " + failure));
+            List<String> failures = liveness.probeDefaults(claim.observer);
+            // Bit rot that a member finds only now is a second failure.
+            boolean foundBitRot = run.plan.hasBitRot() && !untrusted.containsAll(untrustedMembers(observer));
+            if (!failures.isEmpty() && !foundBitRot) {
+                report(observer, "claimed to keep its quorums, but " + failures.get(0));
+            }
         }
         if (claim.keepsVotes && !commitsReplacement(observer, claim.member)) {
             report(observer, "claimed to keep its voters, but cannot commit a replacement");
         }
         run.coverage.count(CoverageEvent.SINGLE_FAILURE_CHECKED);
+    }
+
+    private static Set<Integer> untrustedMembers(RunningNode observer) {
+        ClusterView view = observer.node().views(0).current();
+        return Objects.requireNonNull(view.ring()).members().all().stream()
+                .map(Member::index)
+                .filter(member -> view.peer(member).conditions().contains(Condition.UNTRUSTED))
+                .collect(Collectors.toSet());
     }
 
     private List<Claim> claims() {

@@ -182,7 +182,8 @@ final class TenantChecks {
                 .forEach(pool -> problems.add(node.machine() + " has not freed the shares of its " + pool));
         for (String bucket : dropped) {
             if (knowsOfDrop(node, bucket)) {
-                problems.addAll(remainingKeys(node, bucket));
+                // A node that starts after its removal does no work on its store.
+                problems.addAll(run.operators.isInRing(machine) ? remainingKeys(node, bucket) : List.of());
             } else if (LivenessCheck.isServingMember(cluster, machine)) {
                 problems.add(node.machine() + " has not learned of the drop of " + bucket);
             }

@@ -59,13 +59,13 @@ final class GroupScan {
             return new TermPage(partitions, false, range.end(), List.of(), List.of());
         }
         List<byte[]> overflow = new ArrayList<>();
-        boolean knowsOverflow =
-                Arrays.equals(OVERFLOW.end(), collect(indexes, OVERFLOW, TermPage.MAX_OVERFLOW + 1, overflow))
-                        || overflow.size() > TermPage.MAX_OVERFLOW;
+        byte[] overflowEnd = collect(indexes, OVERFLOW, TermPage.MAX_OVERFLOW + 1, MAX_WORK, overflow);
+        boolean knowsOverflow = Arrays.equals(OVERFLOW.end(), overflowEnd) || overflow.size() > TermPage.MAX_OVERFLOW;
         List<byte[]> entries = new ArrayList<>();
         int share =
                 2 * scan.limit() * partitions.cardinality() / scan.partitions().cardinality();
-        byte[] position = collect(indexes, range, Math.min(scan.limit(), share + SPARE_ENTRIES), entries);
+        int limit = Math.min(scan.limit(), share + SPARE_ENTRIES);
+        byte[] position = collect(indexes, range, limit, shard.scaled(MAX_WORK), entries);
         return position == null || !knowsOverflow
                 ? TermPage.declined(range, false)
                 : new TermPage(partitions, false, position, entries, overflow);
@@ -89,9 +89,9 @@ final class GroupScan {
     }
 
     /** Adds the next entries of the selected partitions. Returns the position after them, or null if unreadable. */
-    private byte @Nullable [] collect(ShardTermIndexes indexes, NameRange range, int limit, List<byte[]> entries) {
+    private byte @Nullable [] collect(ShardTermIndexes indexes, NameRange range, int limit, int maxWork, List<byte[]> entries) {
         try (NameCursor cursor = indexes.scan(group, scan.indexId(), range, scan.nowMillis())) {
-            for (int work = 0; cursor != null && work < shard.scaled(MAX_WORK); work++) {
+            for (int work = 0; cursor != null && work < maxWork; work++) {
                 NameCursor.Step step = cursor.next();
                 if (step == NameCursor.Step.END || step == NameCursor.Step.DAMAGED) {
                     return step == NameCursor.Step.END ? range.end() : null;
