@@ -60,7 +60,6 @@ final class RequestExecution {
     private int sentCount;
     private int retries;
     private int hedges;
-    private int doublings;
     private int maxAttempts;
     private State state = State.ATTEMPTING;
 
@@ -222,10 +221,10 @@ final class RequestExecution {
         for (Attempt earlier : inFlight) {
             if (earlier.isReplaceable && !earlier.hasEnded()) {
                 replace(earlier);
-                doublings++;
+                startTimes.onStalled();
             }
         }
-        Duration timeout = requests.settings().attemptTimeout().multipliedBy(1L << doublings);
+        Duration timeout = startTimes.nextTimeout(requests.settings().attemptTimeout());
         Attempt attempt = new Attempt(this, nodes, node, sentCount + 1, timeout);
         attempt.span = span == null ? null : span.onAttempt(node.address(), call.method(), sentCount);
         Key key = call.key();

@@ -1,5 +1,6 @@
 package io.gramme.client;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -12,6 +13,7 @@ final class StartTimes {
     private static final long RECOVERY_NANOS = 1_000_000_000;
 
     private final Call call;
+    private int stalls;
     private boolean hasExpiredEarly;
     private long expiredNanos;
 
@@ -39,11 +41,23 @@ final class StartTimes {
         return withStart;
     }
 
+    /** The time of an attempt doubles after each one that has stalled. */
+    Duration nextTimeout(Duration first) {
+        return first.multipliedBy(1L << stalls);
+    }
+
+    void onStalled() {
+        stalls++;
+    }
+
     /** An expiry before the start time shows that the reading of the clock is useless, so later attempts have none. */
     void onExpired(Attempt attempt, long nowNanos) {
         if (attempt.isFenced && nowNanos - attempt.startByNanos < 0) {
             hasExpiredEarly = true;
             expiredNanos = nowNanos;
+        } else if (attempt.isReplaceable && nowNanos - attempt.startNanos >= attempt.timeout.toNanos()) {
+            // Only an empty retry budget has kept it from being replaced.
+            onStalled();
         }
     }
 

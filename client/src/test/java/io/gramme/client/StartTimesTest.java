@@ -84,6 +84,18 @@ class StartTimesTest {
     }
 
     @Test
+    void anExpiredAttemptDoublesTheTimeEvenIfTheRetryBudgetIsEmpty() {
+        learnClock();
+        usual = sent -> allowedMillis().size() == 1 ? respond(sent, 1_100, 408, EXPIRED) : respond(sent, 2, 204, "");
+
+        for (int call = 0; call < 2_000; call++) {
+            wire.sent.clear();
+            put("v").join();
+            assertThat(allowedMillis()).as("call %d", call).containsExactly(1_000L, 2_000L);
+        }
+    }
+
+    @Test
     void firstResponseCountsIfTheClusterSendsNoClock() {
         sendsClock = false;
         learnClock();
