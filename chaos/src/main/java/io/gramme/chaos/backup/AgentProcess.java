@@ -119,11 +119,13 @@ final class AgentProcess implements AgentPorts {
             }
         };
         Consumer<String> fail = reason -> end.accept(() -> onFailure.accept(reason));
-        boolean sent = send(FeatureLevel.BACKUPS, documents -> documents.sourceRefusal().ifPresentOrElse(fail, () -> {
-            JsonNode source = documents.source();
-            backup.tap.onSource(source.path("time").asLong() + backup.settings.sourceLifetimeMillis());
-            end.accept(() -> onResponse.accept(source));
-        }));
+        boolean sent = send(
+                FeatureLevel.BACKUPS,
+                documents -> documents.sourceRefusal().ifPresentOrElse(fail, () -> {
+                    JsonNode source = documents.source();
+                    backup.tap.onSource(source.path("time").asLong() + backup.settings.sourceLifetimeMillis());
+                    end.accept(() -> onResponse.accept(source));
+                }));
         backup.after(sent ? REQUEST_TIMEOUT_MILLIS : 0, () -> fail.accept("no response"));
     }
 

@@ -252,7 +252,8 @@ final class FeedOracle {
         FeedCursor cursor = saved == null ? null : FeedCursorCodec.decode(saved.bytes());
         Ring ring = storeSampler.ring();
         // A connection may have outlasted the enabling of strong keys without a new cursor.
-        long since = cursor == null || cursor.strongSince() == 0 ? storeSampler.firstStrongSince() : cursor.strongSince();
+        long since =
+                cursor == null || cursor.strongSince() == 0 ? storeSampler.firstStrongSince() : cursor.strongSince();
         return ring != null && since != 0 && since != ring.level().strongSince();
     }
 

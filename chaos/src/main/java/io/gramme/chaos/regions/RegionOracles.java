@@ -1,15 +1,11 @@
 package io.gramme.chaos.regions;
 
-import io.gramme.node.base.runtime.sim.SimLoop;
-import io.gramme.node.api.http.exchange.Call;
-import java.util.Set;
-import java.util.HashSet;
-import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RequestTap;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.ResponderTracker;
 import io.gramme.chaos.sim.SimNode;
+import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.cluster.transport.ForwardMessage;
 import io.gramme.node.cluster.transport.Reply;
@@ -18,6 +14,7 @@ import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
+import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.Selection;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
@@ -27,7 +24,9 @@ import io.gramme.ring.Region;
 import io.gramme.ring.RegionState;
 import io.gramme.ring.Ring;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -121,7 +120,8 @@ public final class RegionOracles implements RequestTap {
         if (!independence.isCoveredLocally(node, request.key(), request.context())) {
             return observer;
         }
-        Consumer<WriteResult> local = observeIfLocal(node, request.key(), request.options().regions(), true);
+        Consumer<WriteResult> local =
+                observeIfLocal(node, request.key(), request.options().regions(), true);
         return observer.andThen(result -> {
             if (!(result instanceof RequestFailure failure && wasTooLate(node, request, failure))) {
                 local.accept(result);

@@ -47,6 +47,8 @@ public enum Action {
     BUCKET_CHANGE(false),
     /** An operator compacts and packs the log of a node. */
     COMPACT(false),
+    /** An operator repairs all partitions of a node. */
+    REPAIR(false),
     /** Starts a continuous backup, which runs until the end. */
     START_BACKUP(false),
     /** Kills, stops or pauses a backup agent, or makes its store fail or hang. */
@@ -125,6 +127,8 @@ public enum Action {
     SPARE_OFFERED(true),
     /** The machine returns, and the spare's offer ends. */
     SPARE_WITHDRAWN(true),
+    /** An operator drains a node for a few seconds. */
+    DRAIN(true),
     /** Clients write large values to one key at once, which merge into a record near or beyond the storage limit. */
     WRITE_BURST(true),
     /** All disks become small, and a client writes until they are full. */
@@ -253,6 +257,7 @@ public enum Action {
                 && this != START_FEED_CONSUMER
                 && this != BUCKET_CHANGE
                 && this != COMPACT
+                && this != REPAIR
                 && this != TINY_SIZES
                 && this != HTTP_CLIENT
                 && this != START_BACKUP

@@ -40,6 +40,7 @@ final class HealingPhase {
         run.http.stop();
         run.tenants.stop();
         run.spares.withdraw();
+        run.maintenance.undrain();
 
         run.faults.heal(plan.deadMachine());
         run.regionOperator.onHealed();

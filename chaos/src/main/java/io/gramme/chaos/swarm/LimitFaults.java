@@ -1,6 +1,5 @@
 package io.gramme.chaos.swarm;
 
-import io.gramme.node.replication.coordinator.shard.RequestTimer;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.reach.CoverageEvent;
@@ -10,6 +9,7 @@ import io.gramme.node.base.isolation.FailingKey;
 import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.base.runtime.Randomness;
+import io.gramme.node.replication.coordinator.shard.RequestTimer;
 import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.HashSet;

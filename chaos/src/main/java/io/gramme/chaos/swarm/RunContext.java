@@ -51,6 +51,7 @@ final class RunContext {
     final LimitFaults limits;
     final FullDisks fullDisks;
     final Spares spares;
+    final Maintenance maintenance = new Maintenance(this);
     final EventFaults eventFaults;
     private int deadMachine;
     private Object phase = "start";

@@ -113,6 +113,8 @@ final class SafetyPhase {
             run.tenants.apply(step);
         } else if (step.action() == Action.COMPACT) {
             new PackedLogs(run).compact(step.machine(), () -> {});
+        } else if (step.action() == Action.REPAIR || step.action() == Action.DRAIN) {
+            run.maintenance.apply(step);
         } else if (step.action() == Action.STRONG_OPERATION) {
             run.strong.apply(step);
         } else if (step.action().isDocumentOperation()) {

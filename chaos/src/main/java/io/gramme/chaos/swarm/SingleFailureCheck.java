@@ -1,8 +1,5 @@
 package io.gramme.chaos.swarm;
 
-import io.gramme.node.cluster.membership.Condition;
-import java.util.stream.Collectors;
-import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.reach.CoverageEvent;
@@ -11,6 +8,8 @@ import io.gramme.node.api.health.SingleFailures.Kind;
 import io.gramme.node.app.NodeHealth;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.Crash;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.topology.ProposalResult;
 import io.gramme.ring.Member;
@@ -28,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Tests a node's claims about the next single failure, by causing one that it claims to be survivable. */
 final class SingleFailureCheck {

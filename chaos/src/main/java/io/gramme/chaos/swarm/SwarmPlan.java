@@ -77,7 +77,7 @@ public record SwarmPlan(
         plan = plan.isShort() ? BackupSteps.maybeAddTo(plan) : plan;
         plan = PackedLogs.maybeAddTo(Spares.maybeAddTo(LimitSteps.maybeAddTo(IndexSteps.maybeAddTo(plan))));
         plan = TenantSteps.maybeAddTo(HttpSteps.maybeAddTo(plan));
-        return TinySizes.maybeAddTo(EventFaultSteps.maybeAddTo(plan));
+        return Maintenance.maybeAddTo(TinySizes.maybeAddTo(EventFaultSteps.maybeAddTo(plan)));
     }
 
     /** Consumers need a region that survives. */

@@ -62,6 +62,7 @@ final class SwarmRun {
         runStage(convergence::converge);
         runIf(hasDeadMachine, healing::restartDeadMachine);
         runIf(hasDeadMachine, convergence::converge);
+        runStage(run.maintenance::checkRepairsEnd);
         run.backup.stop();
         runStage(this::checkStrongKeys);
         runStage(run.sdk::verify);

@@ -3,6 +3,7 @@ package io.gramme.node.app;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.base.admission.Deadline;
+import io.gramme.node.base.background.Task;
 import io.gramme.node.cluster.topology.ProposalResult;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Preconditions;
@@ -26,7 +27,9 @@ import io.gramme.ring.plan.PlanningResult;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Clusters that change their ring, for tests. */
@@ -84,6 +87,17 @@ public final class RingChangeFixture {
     /** Drains a node, as {@code gramme node drain} does. */
     public static void drain(Node node) {
         node.control().execute(() -> node.shards.drain().drain());
+    }
+
+    public static void undrain(Node node) {
+        node.control().execute(() -> node.shards.drain().undrain());
+    }
+
+    /** Starts the repair of all of a node's partitions, as an operator does. */
+    public static void repair(Node node, Consumer<Task> onStarted) {
+        node.control()
+                .execute(() ->
+                        Optional.ofNullable(node.shards.repair().start(null)).ifPresent(onStarted));
     }
 
     public static int index(Process process) {

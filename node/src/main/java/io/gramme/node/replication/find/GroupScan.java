@@ -89,7 +89,8 @@ final class GroupScan {
     }
 
     /** Adds the next entries of the selected partitions. Returns the position after them, or null if unreadable. */
-    private byte @Nullable [] collect(ShardTermIndexes indexes, NameRange range, int limit, int maxWork, List<byte[]> entries) {
+    private byte @Nullable [] collect(
+            ShardTermIndexes indexes, NameRange range, int limit, int maxWork, List<byte[]> entries) {
         try (NameCursor cursor = indexes.scan(group, scan.indexId(), range, scan.nowMillis())) {
             for (int work = 0; cursor != null && work < maxWork; work++) {
                 NameCursor.Step step = cursor.next();

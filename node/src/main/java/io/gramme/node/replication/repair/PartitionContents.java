@@ -1,6 +1,5 @@
 package io.gramme.node.replication.repair;
 
-import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.base.isolation.Work;
 import io.gramme.node.cluster.transport.AntiEntropyMessage;
@@ -14,6 +13,7 @@ import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.Prefetcher.Part;
+import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.node.store.storage.Storage.Found;

@@ -1,11 +1,11 @@
 package io.gramme.node.store.storage;
 
-import java.util.stream.Stream;
 import io.gramme.ring.Key;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

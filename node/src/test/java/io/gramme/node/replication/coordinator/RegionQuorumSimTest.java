@@ -1,6 +1,5 @@
 package io.gramme.node.replication.coordinator;
 
-import io.gramme.node.cluster.transport.RelayMessage;
 import static io.gramme.node.cluster.buckets.RegionQuorum.EACH;
 import static io.gramme.node.cluster.buckets.RegionQuorum.LOCAL;
 import static io.gramme.node.cluster.buckets.RegionQuorum.MAJORITY;
@@ -14,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.transport.RelayMessage;
 import io.gramme.node.cluster.transport.RelayMessage.CopyStatus;
 import io.gramme.node.cluster.transport.RelayMessage.RegionCopy;
 import io.gramme.node.cluster.transport.RelayMessage.RelayRead;

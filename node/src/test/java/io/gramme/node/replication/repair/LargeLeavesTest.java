@@ -86,8 +86,8 @@ class LargeLeavesTest {
     void findsNothingForAHashOfAnotherPartition() throws Exception {
         Key key = fixture.keys(1, 1).get(0);
         fixture.storeOn(0, key, RepairFixture.record(1, 1, "v"));
-        PartitionContents multiPartition = new PartitionContents(
-                fixture.cluster.ring().shape().partitions(), node.records, node.merkleStorage);
+        PartitionContents multiPartition =
+                new PartitionContents(fixture.cluster.ring().shape().partitions(), node.records, node.merkleStorage);
         assertThat(multiPartition.keysOf(1, key.hash())).hasSize(1);
         assertThat(multiPartition.keysOf(0, key.hash())).isEmpty();
     }

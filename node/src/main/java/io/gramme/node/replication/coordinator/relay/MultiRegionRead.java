@@ -305,6 +305,6 @@ public final class MultiRegionRead {
                 () -> onRead.accept(
                         wait.isReached()
                                 ? result
- : new QuorumRead.Failed(wait.recordMiss(Operation.GET, Outcome.NONE, ""))));
+                                : new QuorumRead.Failed(wait.recordMiss(Operation.GET, Outcome.NONE, ""))));
     }
 }

@@ -1,17 +1,17 @@
 package io.gramme.node.store.storage.engine;
 
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
-import io.gramme.ring.Key;
 import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.IndexLookup;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.ReadOutcome;
+import io.gramme.ring.Key;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -189,7 +189,7 @@ final class RecentKeys {
             slot.records[IndexKey.spaceCode(indexKey)] = record;
             youngBytes += bytesOf(record);
             if (youngBytes >= GENERATION_BYTES) {
-            evict();
+                evict();
             }
         }
     }

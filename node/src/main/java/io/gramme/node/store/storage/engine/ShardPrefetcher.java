@@ -1,6 +1,5 @@
 package io.gramme.node.store.storage.engine;
 
-import java.util.stream.Stream;
 import io.gramme.node.base.isolation.KeyGuard;
 import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.runtime.Clock;
@@ -30,6 +29,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
