@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -200,9 +201,9 @@ public final class DocumentWorkload {
     }
 
     /** Increments a counter of each object. Returns a supplier of the keys that lack an acknowledgement. */
-    public Supplier<List<Key>> sendProbePatches(Randomness random) {
+    public Supplier<List<Key>> sendProbePatches(Predicate<Key> selected, Randomness random) {
         List<DocumentChange> probes = new ArrayList<>();
-        for (Key key : OBJECTS) {
+        for (Key key : OBJECTS.stream().filter(selected).toList()) {
             PatchBuilder patch = clients.newChange(key, null);
             increment(patch, 0);
             probes.add(patch.change);

@@ -164,8 +164,12 @@ public final class FeedConsumers {
             for (Key key : keysOf(consumer)) {
                 KeyRecord record = agreedRecord.apply(key);
                 if (haveSameVersions(before.get(key), record) && !oracle.matchesCopy(consumer, key, record)) {
-                    oracle.reportProblem(
-                            consumer + " has caught up, but " + oracle.describeDifference(consumer, key, record));
+                    String difference = oracle.describeDifference(consumer, key, record);
+                    // A late retry may have changed the key in another region a moment ago.
+                    cluster.run(MAX_SYNC_DELAY);
+                    if (haveSameVersions(record, agreedRecord.apply(key))) {
+                        oracle.reportProblem(consumer + " has caught up, but " + difference);
+                    }
                 }
             }
         }

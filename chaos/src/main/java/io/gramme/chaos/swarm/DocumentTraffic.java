@@ -112,7 +112,9 @@ final class DocumentTraffic {
     void checkHealed() {
         List<Key> failed = new ArrayList<>();
         for (int i = 0; i < MAX_PROBES && !keys().isEmpty() && (i == 0 || !failed.isEmpty()); i++) {
-            Supplier<List<Key>> unacknowledged = workload.sendProbePatches(random);
+            // With tight limits, one probe can take a coordinator's whole budget for relays.
+            Supplier<List<Key>> unacknowledged =
+                    workload.sendProbePatches(i == 0 ? key -> true : failed::contains, random);
             cluster.runUntil(
                     Duration.ofMillis(Cluster.BUDGET_MILLIS),
                     () -> unacknowledged.get().isEmpty());

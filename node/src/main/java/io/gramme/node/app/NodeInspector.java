@@ -168,18 +168,13 @@ public final class NodeInspector {
         return shares.keySet();
     }
 
-    /** Returns the most request slots that a bucket holds on one shard. */
+    /** Returns the most request slots that a bucket holds on one shard, besides those for other regions. */
     public long requestSlots(byte[] bucket) {
         BucketShare share = BucketShare.of(bucket, 0);
         return IntStream.range(0, node.shardCount())
-                .mapToLong(shard -> node.shards
-                        .get(shard)
-                        .coordinator()
-                        .shard()
-                        .ports
-                        .gate()
-                        .shares()
-                        .held(share))
+                .mapToObj(shard ->
+                        node.shards.get(shard).coordinator().shard().ports.gate())
+                .mapToLong(gate -> gate.shares().held(share) - gate.crossRegionRequests())
                 .max()
                 .orElse(0);
     }

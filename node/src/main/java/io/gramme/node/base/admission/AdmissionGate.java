@@ -197,6 +197,11 @@ public final class AdmissionGate {
         return draining;
     }
 
+    /** The client requests that wait for other regions. They keep their bucket's share, but no client slot. */
+    public int crossRegionRequests() {
+        return crossRegionRequests;
+    }
+
     /** The number of client requests in flight. */
     public int clientsInFlight() {
         return clientRequests + crossRegionRequests;
