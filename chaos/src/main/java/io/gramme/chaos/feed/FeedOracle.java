@@ -1,6 +1,7 @@
 package io.gramme.chaos.feed;
 
 import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.oracle.ReadCheck;
 import io.gramme.chaos.oracle.Responders;
@@ -20,11 +21,13 @@ import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the consumers' events, copies and refused cursors against the clients' writes and the owners' stores. */
@@ -250,23 +253,28 @@ final class FeedOracle {
 
     private boolean predatesAcceptedLoss(ConsumerState.@Nullable SavedCursor saved) {
         FeedCursor cursor = saved == null ? null : FeedCursorCodec.decode(saved.bytes());
-        Ring ring = storeSampler.ring();
-        // A connection may have outlasted the enabling of strong keys without a new cursor.
-        long since =
-                cursor == null || cursor.strongSince() == 0 ? storeSampler.firstStrongSince() : cursor.strongSince();
-        return ring != null && since != 0 && since != ring.level().strongSince();
+        return cursor != null
+                && cursor.strongSince() != 0
+                && ringsOfShards(cluster.running())
+                        .max(Comparator.comparingLong(ring -> ring.epoch().packed()))
+                        .filter(newest -> newest.level().strongSince() != cursor.strongSince())
+                        .isPresent();
+    }
+
+    /** The shards of a node receive a ring one after the other. */
+    private static Stream<Ring> ringsOfShards(List<RunningNode> nodes) {
+        return nodes.stream()
+                .flatMap(node -> IntStream.range(0, node.loops().size())
+                        .mapToObj(shard -> node.node().views(shard).current().ring()))
+                .filter(Objects::nonNull);
     }
 
     /** A node that has not received the ring of a recovery yet also refuses the cursors from after it. */
     private boolean anyNodeInOtherTerm(ConsumerState.@Nullable SavedCursor saved) {
         FeedCursor cursor = saved == null ? null : FeedCursorCodec.decode(saved.bytes());
         return cursor != null
-                && cluster.runningIn(conditions.region()).stream()
-                        .flatMap(node -> IntStream.range(0, node.loops().size())
-                                .mapToObj(shard ->
-                                        node.node().views(shard).current().ring()))
-                        .anyMatch(ring -> ring != null
-                                && ring.epoch().term() != cursor.epoch().term());
+                && ringsOfShards(cluster.runningIn(conditions.region()))
+                        .anyMatch(ring -> ring.epoch().term() != cursor.epoch().term());
     }
 
     boolean cursorPredatesRecovery(FeedConsumer consumer) {

@@ -41,7 +41,6 @@ final class StoreSampler {
 
     private final Cluster cluster;
     private final String region;
-    private long firstStrongSince;
     private final Supplier<List<Key>> keys;
     private final List<DurableRecord> majorityStates = new ArrayList<>();
     private final Map<Key, DurableRecord> newest = new HashMap<>();
@@ -115,16 +114,8 @@ final class StoreSampler {
         }
     }
 
-    /** The ring that enabled strong keys, or 0. */
-    long firstStrongSince() {
-        return firstStrongSince;
-    }
-
     private void sampleSwitches() {
         Ring ring = ring();
-        if (ring != null && firstStrongSince == 0) {
-            firstStrongSince = ring.level().strongSince();
-        }
         Region before = sampledOwners;
         Region current = ring == null ? null : ring.regions().byName(region).orElse(null);
         if (current == null) {
