@@ -1,5 +1,6 @@
 package io.gramme.chaos.swarm;
 
+import java.util.ArrayList;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -32,7 +33,7 @@ final class RecoveryFeed implements FeedSink {
     private FeedStart start = FeedStart.Initial.COPY;
     private String region = "";
     private @Nullable RunningNode server;
-    private @Nullable Feed feed;
+    private Runnable closeFeed = () -> {};
     private Object lastResponse = "none";
 
     RecoveryFeed(String bucket) {
@@ -56,16 +57,17 @@ final class RecoveryFeed implements FeedSink {
             RunningNode node = local.get(random.nextInt(local.size()));
             FeedRequest request = new FeedRequest(selection, start, HEARTBEAT_MILLIS);
             server = node;
-            node.loops().get(0).execute(() -> feed = node.node().feeds(0).open(request, this));
+            List<Feed> opened = new ArrayList<>();
+            node.loops().get(0).execute(() -> opened.add(node.node().feeds(0).open(request, this)));
+            closeFeed = () -> node.loops().get(0).execute(() -> opened.forEach(Feed::close));
         }
     }
 
     void close() {
-        if (server != null && feed != null) {
-            server.loops().get(0).execute(feed::close);
+        if (server != null) {
+            closeFeed.run();
         }
         server = null;
-        feed = null;
     }
 
     private void restartCopy() {
