@@ -1,5 +1,6 @@
 package io.gramme.node.app;
 
+import io.gramme.node.base.background.Task;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.requests.RequestTimeline;
@@ -44,6 +45,20 @@ class CleanStopSimTest {
         fixture.run(Duration.ofSeconds(15));
 
         assertThat(events).containsExactly("closed", "listed");
+    }
+
+    @Test
+    void anOperatorsRepairStartsNoExchangeAfterTheStoreHasClosed() throws Exception {
+        PurgeFixture fixture = PurgeFixture.threeNodes(1);
+        Node stopped = fixture.nodes.get(0).node;
+        stopped.stop(() -> {});
+        fixture.run(Duration.ofSeconds(15));
+        List<Task> repairs = new ArrayList<>();
+
+        RingChangeFixture.repair(stopped, repairs::add);
+        fixture.run(Duration.ofSeconds(15));
+
+        assertThat(repairs.get(0).detail()).endsWith("this node is stopping");
     }
 
     /** An acceptor of strong keys queries the ledger when its promise becomes durable, which may be after the stop. */

@@ -48,6 +48,7 @@ public final class AntiEntropy {
     private int scheduledCount;
     private int requestedCount;
     private IntPredicate mayCompare = partition -> false;
+    private boolean stopped;
     private boolean paused;
     private boolean ticking;
     private int reportedDue;
@@ -173,6 +174,7 @@ public final class AntiEntropy {
 
     /** Stops scheduling and cancels running exchanges before the store closes. */
     public void stop() {
+        stopped = true;
         paused = true;
         List.copyOf(running.values()).forEach(exchange -> exchange.cancel("this node is stopping"));
     }
@@ -188,8 +190,9 @@ public final class AntiEntropy {
      */
     public void exchange(int partition, int peer, Task task, Consumer<ExchangeResult> onEnd) {
         Pair pair = new Pair(partition, peer);
-        if (!mayCompare.test(partition)) {
-            onEnd.accept(ExchangeResult.failed("the partition is being checked after a restore or restart"));
+        if (stopped || !mayCompare.test(partition)) {
+            onEnd.accept(ExchangeResult.failed(
+                    stopped ? "this node is stopping" : "the partition is being checked after a restore or restart"));
             return;
         }
         if (requestedCount >= MAX_REQUESTED_EXCHANGES || running.containsKey(pair)) {
