@@ -16,7 +16,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -78,17 +77,24 @@ record KeyCopies(List<KeyRecord> owned, Set<KeyRecord> others, List<Long> versio
                 && records.storage().checkDurability(KeySpace.LIVE, key, durability -> {}) != null;
     }
 
-    /** Returns the merged record of every possible read of at least so many owners. */
+    /**
+     * Returns the merged record of every possible read of at least so many owners. The order of their replies matters
+     * once a record has forgotten a request; see {@link KeyRecord#merge}.
+     */
     Set<KeyRecord> possibleReads(int minOwners) {
         Set<KeyRecord> reads = new LinkedHashSet<>();
+        List<Set<KeyRecord>> bySubset = new ArrayList<>(List.of(Set.of(KeyRecord.empty(SiblingsMode.KEEP))));
         for (int subset = 1; subset < 1 << owned.size(); subset++) {
-            int members = subset;
-            if (Integer.bitCount(members) >= Math.min(minOwners, replicas)) {
-                IntStream.range(0, owned.size())
-                        .filter(owner -> (members >> owner & 1) != 0)
-                        .mapToObj(owned::get)
-                        .reduce(KeyCopies::merge)
-                        .ifPresent(reads::add);
+            Set<KeyRecord> merged = new LinkedHashSet<>();
+            for (int last = 0; last < owned.size(); last++) {
+                if ((subset >> last & 1) != 0) {
+                    KeyRecord reply = owned.get(last);
+                    bySubset.get(subset ^ (1 << last)).forEach(earlier -> merged.add(merge(earlier, reply)));
+                }
+            }
+            bySubset.add(merged);
+            if (Integer.bitCount(subset) >= Math.min(minOwners, replicas)) {
+                reads.addAll(merged);
             }
         }
         others.forEach(other -> List.copyOf(reads).forEach(read -> reads.add(merge(read, other))));

@@ -1,8 +1,8 @@
 package io.gramme.node.app;
 
-import io.gramme.node.base.background.Task;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.base.background.Task;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.transport.TransferMessage.TreeSumsRequest;
 import io.gramme.node.replication.coordinator.ListPosition;
