@@ -389,4 +389,9 @@ public final class DocumentClients {
     void reportProblem(String text) {
         observers.problems.accept(text);
     }
+
+    /** Whether this is the document that receives a flood of patches. */
+    public static boolean isFlooded(Key key) {
+        return key.equals(RetryPatterns.FLOODED_KEY);
+    }
 }

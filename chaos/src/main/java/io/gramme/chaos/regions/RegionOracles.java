@@ -3,9 +3,9 @@ package io.gramme.chaos.regions;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RequestTap;
 import io.gramme.chaos.cluster.RunningNode;
+import io.gramme.chaos.documents.DocumentClients;
 import io.gramme.chaos.oracle.ResponderTracker;
 import io.gramme.chaos.sim.SimNode;
-import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.cluster.transport.ForwardMessage;
 import io.gramme.node.cluster.transport.Reply;
@@ -24,9 +24,7 @@ import io.gramme.ring.Region;
 import io.gramme.ring.RegionState;
 import io.gramme.ring.Ring;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +32,11 @@ import org.jspecify.annotations.Nullable;
 /** Passes a run's requests to the oracles for regions, and lets them inspect the nodes twice a second. */
 public final class RegionOracles implements RequestTap {
     private static final long POLL_NANOS = 500_000_000;
+
+    /** For this long after a stall, a node takes new requests to have waited in it; see {@code PauseDetector}. */
+    private static final long STALL_WINDOW_NANOS = 2_500_000_000L;
+
+    private static final int PATCHES_PER_COMMIT = 256;
 
     private final Cluster cluster;
     private final ResponderTracker responderTracker;
@@ -43,7 +46,7 @@ public final class RegionOracles implements RequestTap {
     private final ReportedLagCheck lagCheck;
     private final WanTrafficCheck wanTraffic;
     private final Map<NodeId, String> regionByNode = new HashMap<>();
-    private final Set<String> steppedMachines = new HashSet<>();
+    private final Map<String, Long> clockStepNanos = new HashMap<>();
     private boolean faultless;
     private int lossCount;
 
@@ -87,7 +90,8 @@ public final class RegionOracles implements RequestTap {
     }
 
     public void onClockStep(int machine) {
-        steppedMachines.add(cluster.machine(machine).name());
+        clockStepNanos.put(
+                cluster.machine(machine).name(), cluster.simulation().loop().nowNanos());
     }
 
     /** Call when a region has lost what its disks received in a period. */
@@ -117,28 +121,37 @@ public final class RegionOracles implements RequestTap {
                 lagCheck.onAcknowledged(node, request.key(), written);
             }
         });
-        if (!independence.isCoveredLocally(node, request.key(), request.context())) {
+        if (!independence.isCoveredLocally(node, request.key(), request.context()) || isQueuedByTinyCommits(request)) {
             return observer;
         }
+        long startNanos = cluster.simulation().loop().nowNanos();
         Consumer<WriteResult> local =
                 observeIfLocal(node, request.key(), request.options().regions(), true);
         return observer.andThen(result -> {
-            if (!(result instanceof RequestFailure failure && wasTooLate(node, request, failure))) {
+            if (!(result instanceof RequestFailure failure && wasTooLate(node, request, failure, startNanos))) {
                 local.accept(result);
             }
         });
     }
 
+    /** The flood arrives faster than commits of a few patches can follow, so its queue grows within the region. */
+    private boolean isQueuedByTinyCommits(WriteRequest request) {
+        return DocumentClients.isFlooded(request.key())
+                && cluster.simulation().network().keyFaults().scaled(PATCHES_PER_COMMIT) < PATCHES_PER_COMMIT;
+    }
+
     /**
-     * Whether a write was rightly refused before it began: its client cancelled it, or its node has seen a stall
+     * Whether a write was rightly refused before it began: its client cancelled it, or its node has just seen a stall
      * without a fault. A clock step looks like one, and so does the time that the simulator spends on a slow disk.
      */
-    private boolean wasTooLate(RunningNode node, WriteRequest request, RequestFailure failure) {
-        SimLoop loop = cluster.simulation().loop();
-        boolean sawStall = steppedMachines.contains(node.machine()) || loop.runnableNanos() < loop.nowNanos();
+    private boolean wasTooLate(RunningNode node, WriteRequest request, RequestFailure failure, long startNanos) {
+        long stallNanos = Math.max(
+                clockStepNanos.getOrDefault(node.machine(), Long.MIN_VALUE),
+                cluster.simulation().loop().lastSkipNanos());
         return failure.reason() == RequestFailure.Reason.QUORUM_TIMEOUT
                 && failure.needed() == 0
-                && (sawStall || request.deadline().isAbandoned());
+                && (stallNanos > startNanos - STALL_WINDOW_NANOS
+                        || request.deadline().isAbandoned());
     }
 
     @Override

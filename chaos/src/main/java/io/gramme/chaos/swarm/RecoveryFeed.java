@@ -1,6 +1,5 @@
 package io.gramme.chaos.swarm;
 
-import java.util.ArrayList;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -15,6 +14,7 @@ import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

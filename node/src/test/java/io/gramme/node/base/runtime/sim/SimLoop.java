@@ -30,6 +30,7 @@ public final class SimLoop {
     private long nowNanos;
     private long spentNanos;
     private long skippedNanos;
+    private long lastSkipNanos = Long.MIN_VALUE;
     private long sequence;
     private long steps;
     private long eventCounter;
@@ -62,6 +63,11 @@ public final class SimLoop {
      */
     public long runnableNanos() {
         return nowNanos() - skippedNanos;
+    }
+
+    /** The end of the last time that was spent outside events, or {@link Long#MIN_VALUE}. */
+    public long lastSkipNanos() {
+        return lastSkipNanos;
     }
 
     /** The start time of the running event, which is the current time for everything else. */
@@ -114,6 +120,7 @@ public final class SimLoop {
         } else {
             nowNanos += nanos;
             skippedNanos += nanos;
+            lastSkipNanos = nanos > 0 ? nowNanos : lastSkipNanos;
         }
     }
 
