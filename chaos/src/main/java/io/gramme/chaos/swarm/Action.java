@@ -81,6 +81,8 @@ public enum Action {
     ONE_WAY_PARTITION(true),
     /** A partition with one machine that can reach both groups. */
     BRIDGE(true),
+    /** One machine can reach no other. */
+    ISOLATION(true),
     HEAL_PARTITIONS(true),
     /** Links drop, duplicate and delay packets, and report spurious errors. */
     ROUGH_LINKS(true),
@@ -109,7 +111,7 @@ public enum Action {
     CLONE_ENDS(true),
     /** A bit flips in synced data. */
     BIT_FLIP(true),
-    /** A machine crashes or pauses when a later seal of a moving partition is requested or confirmed. */
+    /** Machines crash, pause or are cut off when a later seal of a moving partition is requested or confirmed. */
     FAULT_AT_SEAL(true),
     /** The same, when a node has learned that a partition switched to its new replica set. */
     FAULT_AT_SWITCH(true),
@@ -123,6 +125,8 @@ public enum Action {
     FAULT_AT_PACK(true),
     /** The same, when a hint or a former owner's records are handed off. */
     FAULT_AT_HANDOFF(true),
+    /** The same, at any message. Each type that is in use is about equally likely, however rare its messages are. */
+    FAULT_AT_MESSAGE(true),
     /** The machine loses power while a spare runs, or loses its disk and returns as a spare itself. */
     SPARE_OFFERED(true),
     /** The machine returns, and the spare's offer ends. */
@@ -197,7 +201,7 @@ public enum Action {
 
     /** Whether this waits for an event, and then injects a fault. */
     boolean awaitsEvent() {
-        return compareTo(FAULT_AT_SEAL) >= 0 && compareTo(FAULT_AT_HANDOFF) <= 0;
+        return compareTo(FAULT_AT_SEAL) >= 0 && compareTo(FAULT_AT_MESSAGE) <= 0;
     }
 
     /** Whether this drives all replicas to a limit together. */

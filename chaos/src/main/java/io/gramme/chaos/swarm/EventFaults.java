@@ -1,6 +1,7 @@
 package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RegionTopology;
 import io.gramme.chaos.reach.CoverageDimension;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.runtime.Randomness;
@@ -14,10 +15,13 @@ import io.gramme.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class EventFaults {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final int MAX_SKIPPED_EVENTS = 5;
+    private static final int MAX_SKIPPED_TYPES = 20;
+    private static final int REQUESTS_PER_EVENT = 12;
+    private static final int MAX_SLOW_MILLIS = 4_000;
 
     /** Long enough for the message to arrive and for its receiver to fsync. */
     private static final int MAX_DELAY_NANOS = 2_000_000;
@@ -38,7 +45,7 @@ final class EventFaults {
     private static final long LAST_WAIT_NANOS = 5_000 * NANOS_PER_MILLI;
 
     private static final List<Action> FAULTS =
-            List.of(Action.POWER_CUT, Action.POWER_CUT, Action.PROCESS_DEATH, Action.CLEAN_STOP, Action.PAUSE);
+            List.of(Action.POWER_CUT, Action.PROCESS_DEATH, Action.CLEAN_STOP, Action.PAUSE, Action.ISOLATION);
 
     private final RunContext run;
     private final Cluster cluster;
@@ -52,12 +59,17 @@ final class EventFaults {
     private static final class Trap {
         final Step step;
         final Randomness random;
+        final Set<Class<?>> skippedTypes = new HashSet<>();
         int eventsToSkip;
 
         Trap(Step step) {
             this.step = step;
             this.random = step.randomness();
-            this.eventsToSkip = random.nextInt(2) == 0 ? 0 : 1 + random.nextInt(MAX_SKIPPED_EVENTS);
+            if (step.action() == Action.FAULT_AT_MESSAGE) {
+                eventsToSkip = random.nextInt(MAX_SKIPPED_TYPES);
+            } else {
+                eventsToSkip = random.nextInt(2) == 0 ? 0 : 1 + random.nextInt(MAX_SKIPPED_EVENTS);
+            }
         }
     }
 
@@ -110,6 +122,11 @@ final class EventFaults {
         if (machine >= 0) {
             spring(awaiting(message), machine);
             spring(hasSeenSwitch(machine) ? Action.FAULT_AT_SWITCH : null, machine);
+            for (Trap trap : List.copyOf(traps)) {
+                if (trap.step.action() == Action.FAULT_AT_MESSAGE && trap.skippedTypes.add(message.getClass())) {
+                    countEvent(trap, machine);
+                }
+            }
         }
     }
 
@@ -161,27 +178,72 @@ final class EventFaults {
     }
 
     private void spring(@Nullable Action awaiting, int machine) {
-        Trap trap = traps.stream()
+        traps.stream()
                 .filter(set -> set.step.action() == awaiting)
                 .findFirst()
-                .orElse(null);
-        if (trap != null && trap.eventsToSkip-- == 0) {
+                .ifPresent(trap -> countEvent(trap, machine));
+    }
+
+    private void countEvent(Trap trap, int machine) {
+        if (trap.eventsToSkip-- == 0) {
             traps.remove(trap);
             queueFault(trap, machine);
         }
     }
 
-    /** Most faults hit the machine of the event at once. The others hit its peers, or the event's consequences. */
+    /**
+     * Most faults hit the machine of the event at once. The others hit its peers, or the event's consequences. Every
+     * third power failure hits the machine's whole region.
+     */
     private void queueFault(Trap trap, int source) {
         Randomness random = trap.random;
         Action fault = FAULTS.get(random.nextInt(FAULTS.size()));
-        int machine = random.nextInt(3) == 0 ? trap.step.machine() : source;
+        int target = random.nextInt(3) == 0 ? trap.step.machine() : source;
         long atNanos = loop.nowNanos() + (random.nextInt(2) == 0 ? 0 : random.nextInt(MAX_DELAY_NANOS));
-        long endNanos = atNanos + (1 + random.nextInt(random.nextInt(3) == 0 ? 8_000 : 500)) * NANOS_PER_MILLI;
-        Action end = fault == Action.PAUSE ? Action.RESUME : Action.START;
-        due.add(new Step(trap.step.number(), atNanos, fault, machine, random.nextLong()));
-        due.add(new Step(trap.step.number(), endNanos, end, machine, random.nextLong()));
+        Action end = switch (fault) {
+            case PAUSE -> Action.RESUME;
+            case ISOLATION -> Action.HEAL_PARTITIONS;
+            default -> Action.START;
+        };
+        boolean isBlackout = fault == Action.POWER_CUT && random.nextInt(3) == 0;
+        for (int machine : isBlackout ? runningBeside(target) : List.of(target)) {
+            long endNanos = atNanos + (1 + random.nextInt(random.nextInt(3) == 0 ? 8_000 : 500)) * NANOS_PER_MILLI;
+            due.add(new Step(trap.step.number(), atNanos, fault, machine, random.nextLong()));
+            due.add(new Step(trap.step.number(), endNanos, end, machine, random.nextLong()));
+        }
+        if (random.nextInt(2) == 0) {
+            queueRequests(trap);
+        }
+        if (random.nextInt(2) == 0) {
+            // The exchange then outlasts a clean stop or a timeout.
+            long endNanos = atNanos + (1 + random.nextInt(MAX_SLOW_MILLIS)) * NANOS_PER_MILLI;
+            due.add(new Step(trap.step.number(), loop.nowNanos(), Action.SLOW_LINKS, target, random.nextLong()));
+            due.add(new Step(trap.step.number(), endNanos, Action.HEALTHY_LINKS, target, random.nextLong()));
+        }
         run.simulation.trace().record("trap", trap.step.action().name(), trap.step.number());
         run.coverage.report(CoverageDimension.FAULT_AT_EVENT);
+    }
+
+    /** Repeats some of the plan's requests, so that they are in flight during the event and its consequences. */
+    private void queueRequests(Trap trap) {
+        Randomness random = trap.random;
+        List<Step> requests = run.plan.steps().stream()
+                .filter(step -> step.action().isPlainKeyOperation())
+                .toList();
+        int spreadNanos = MAX_DELAY_NANOS << random.nextInt(8);
+        for (int i = requests.isEmpty() ? 0 : REQUESTS_PER_EVENT; i > 0; i--) {
+            Step model = requests.get(random.nextInt(requests.size()));
+            long atNanos = loop.nowNanos() + random.nextInt(spreadNanos);
+            due.add(new Step(trap.step.number(), atNanos, model.action(), model.machine(), random.nextLong()));
+        }
+    }
+
+    private List<Integer> runningBeside(int target) {
+        RegionTopology topology = run.plan.shape().topology();
+        return IntStream.range(0, run.plan.shape().nodes() + run.plan.spares())
+                .filter(machine -> cluster.machine(machine).isRunning()
+                        && topology.regionOf(machine).equals(topology.regionOf(target)))
+                .boxed()
+                .toList();
     }
 }

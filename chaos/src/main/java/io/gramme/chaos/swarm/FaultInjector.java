@@ -11,6 +11,7 @@ import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.ScriptedFaults;
 import io.gramme.node.base.runtime.sim.SimFiles;
+import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.cluster.transport.sim.Link;
 import io.gramme.node.cluster.transport.sim.SimNetwork;
 import java.io.IOException;
@@ -25,6 +26,8 @@ import java.util.TreeMap;
 final class FaultInjector {
     /** Two seconds of a crowded plan's background budget, of which compaction is charged an eighth. */
     private static final long OVERDRAFT_BYTES = 2 * 8 * PlanGenerator.CROWDED_THROTTLE;
+
+    private static final int MAX_EXIT_NANOS = 2_000_000_000;
 
     private final Cluster cluster;
     private final CoverageCollector coverage;
@@ -86,7 +89,7 @@ final class FaultInjector {
                     CLOCK_STEP,
                     RESTORE,
                     LOST_DISK -> disruptMachine(step, machine, random);
-            case PARTITION, ONE_WAY_PARTITION, BRIDGE -> partitionNetwork(step, random);
+            case PARTITION, ONE_WAY_PARTITION, BRIDGE, ISOLATION -> partitionNetwork(step, random);
             case HEAL_PARTITIONS -> {
                 network.healPartitions();
                 regionLinks.onPartitionsHealed();
@@ -115,7 +118,8 @@ final class FaultInjector {
         switch (fault) {
             case POWER_CUT, PROCESS_DEATH -> coverage.report(CoverageDimension.CRASH);
             case PAUSE -> coverage.report(CoverageDimension.PAUSE);
-            case PARTITION, ONE_WAY_PARTITION, BRIDGE -> coverage.report(CoverageDimension.NETWORK_PARTITION);
+            case PARTITION, ONE_WAY_PARTITION, BRIDGE, ISOLATION ->
+                coverage.report(CoverageDimension.NETWORK_PARTITION);
             case ROUGH_LINKS, SLOW_LINKS, THIN_LINKS -> coverage.report(CoverageDimension.BAD_LINKS);
             case REGION_CUT, REGION_ONE_WAY_CUT, REGION_PAIR_CUT -> coverage.report(CoverageDimension.REGION_CUT);
             case CLOCK_STEP -> coverage.report(CoverageDimension.CLOCK_STEP);
@@ -133,7 +137,7 @@ final class FaultInjector {
                     machine.endProcess();
                 }
             }
-            case CLEAN_STOP -> stop(step.machine());
+            case CLEAN_STOP -> stop(step.machine(), random);
             case START -> start(step.machine());
             case PAUSE -> pause(step.machine());
             case RESUME -> resume(step.machine());
@@ -156,13 +160,15 @@ final class FaultInjector {
         cluster.machine(index).resume();
     }
 
-    private void stop(int index) {
+    /** A process still runs for a while after its store has closed, and handles late replies and timers. */
+    private void stop(int index, Randomness random) {
         SimNode<RunningNode> machine = cluster.machine(index);
         if (machine.isRunning()) {
             RunningNode node = machine.process();
             stopRequested.set(index);
-            node.node()
-                    .stop(() -> cluster.simulation().loop().schedule(0, machine.name(), () -> onStopped(index, node)));
+            long exitNanos = random.nextInt(2) == 0 ? 0 : random.nextInt(MAX_EXIT_NANOS);
+            SimLoop loop = cluster.simulation().loop();
+            node.node().stop(() -> loop.schedule(exitNanos, machine.name(), () -> onStopped(index, node)));
         }
     }
 
@@ -297,10 +303,12 @@ final class FaultInjector {
     private void partitionNetwork(Step step, Randomness random) {
         List<String> sideA = new ArrayList<>();
         List<String> sideB = new ArrayList<>();
-        String bridge = cluster.machine(step.machine()).name();
+        String target = cluster.machine(step.machine()).name();
         for (SimNode<RunningNode> machine : cluster.machines()) {
-            boolean isBridge = step.action() == Action.BRIDGE && machine.name().equals(bridge);
-            if (!isBridge) {
+            boolean isTarget = machine.name().equals(target);
+            if (step.action() == Action.ISOLATION) {
+                (isTarget ? sideA : sideB).add(machine.name());
+            } else if (step.action() != Action.BRIDGE || !isTarget) {
                 (random.nextInt(2) == 0 ? sideA : sideB).add(machine.name());
             }
         }

@@ -61,7 +61,7 @@ class TechniquesSimTest {
     @Test
     @Tag("slow")
     void everyKindOfTrapSpringsAndInjectsAFault() {
-        Set<Action> missing = EnumSet.range(Action.FAULT_AT_SEAL, Action.FAULT_AT_HANDOFF);
+        Set<Action> missing = EnumSet.range(Action.FAULT_AT_SEAL, Action.FAULT_AT_MESSAGE);
         List<String> lines = new ArrayList<>();
         Trace trace = Trace.to(line -> {
             if (line.contains(" trap ") || line.contains(" step ")) {
@@ -83,7 +83,7 @@ class TechniquesSimTest {
     private static boolean hasInjectedFault(Action trap, List<String> lines) {
         return lines.stream()
                 .filter(line -> line.contains(" trap " + trap + " "))
-                .map(line -> ".* step (START|RESUME)" + line.substring(line.lastIndexOf(' ')))
+                .map(line -> ".* step (START|RESUME|HEAL_PARTITIONS)" + line.substring(line.lastIndexOf(' ')))
                 .anyMatch(faultEnd -> lines.stream().anyMatch(line -> line.matches(faultEnd)));
     }
 }
