@@ -1,5 +1,6 @@
 package io.gramme.chaos.regions;
 
+import io.gramme.chaos.cluster.RetentionPeriods;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.AckCheck;
@@ -157,7 +158,7 @@ final class ReportedLagCheck {
             // owners.
             KeyRecord localRecord = ReplicaInspector.liveRecord(node, write.key);
             if (localRecord != null
-                    && localRecord.context().covers(write.dot)
+                    && holds(localRecord, write)
                     && ReplicaInspector.owns(node, write.key)
                     && isMissingIn(to, write)
                     && machinesIn(node.region())
@@ -235,12 +236,21 @@ final class ReportedLagCheck {
     }
 
     /** A version that its own region no longer has was purged, and so it is gone everywhere. */
-    private static boolean hasCopy(RunningNode node, Write write) {
+    private boolean hasCopy(RunningNode node, Write write) {
         return ReplicaInspector.allCopies(node, write.key).stream()
-                .anyMatch(copy -> copy.context().covers(write.dot));
+                .anyMatch(copy -> holds(copy, write));
     }
 
-    /** A machine whose store is closed, or whose node is still starting, may have the write. */
+    /** Once the ledger has forgotten a purged version, a later write with an old context can cover it again. */
+    private boolean holds(KeyRecord record, Write write) {
+        RetentionPeriods retention = cluster.shape().retention();
+        boolean mayBeForgotten = retention != null
+                && retention.purges()
+                && cluster.simulation().loop().nowNanos() - write.nanos > retention.ledgerKeep().toNanos();
+        return mayBeForgotten ? record.sibling(write.dot) != null : record.context().covers(write.dot);
+    }
+
+    
     /** The owners have such a former owner's copy too, unless the key has since been deleted and purged. */
     private static boolean hasHandedOff(RunningNode node, Key key) {
         Ring ring = node.ring();
@@ -250,7 +260,8 @@ final class ReportedLagCheck {
                                 && retired.state().equals("pushed"));
     }
 
-    private boolean isMissingIn(String region, Write write) {
+    /** A machine whose store is closed, or whose node is still starting, may have the write. */
+private boolean isMissingIn(String region, Write write) {
         return machinesIn(region)
                 .noneMatch(machine -> machine.isRunning()
                         ? mayStore(machine.process(), write) || mayHaveLost(machine, write)

@@ -114,8 +114,9 @@ final class CollectionChecks {
      * Lists each bucket, and scans each collection in both directions. The owners must agree, and no client may write.
      *
      * @param mustComplete whether every owner is running, so that no scan may fail
+     * @return whether every scan ended without gaps
      */
-    void compareWithStore(ConvergenceCheck convergence, boolean mustComplete) {
+    boolean compareWithStore(ConvergenceCheck convergence, boolean mustComplete) {
         boolean includeItems = cluster.running().stream().anyMatch(CollectionChecks::supportsCollections);
         Map<PagedQuery, PagedScan> scans = new LinkedHashMap<>();
         Map<Key, @Nullable KeyRecord> before = new HashMap<>();
@@ -146,6 +147,7 @@ final class CollectionChecks {
                                 "has gaps or did not end in a settled cluster; last failure: " + scan.lastFailure());
             }
         });
+        return scans.values().stream().noneMatch(scan -> !scan.isComplete() || scan.paginationCheck().omitsUnreadableKeys());
     }
 
     private Set<PagedQuery> queries(boolean includeItems) {

@@ -49,7 +49,7 @@ final class ConvergencePhase {
             FinalCheck check = new FinalCheck(oracle, run.workload.readCheck().responderTracker(), minDurableCopies);
             oracle.keys().forEach(key -> check.check(key, convergence.agreedRecord(key), "after convergence"));
             run.collectionChecks.auditAll();
-            run.collectionChecks.compareWithStore(convergence, run.deadMachine() < 0);
+            compareLists(convergence);
             run.indexes.checkSettled();
             // A damaged owner is not trusted until the dead one returns, so their partitions have no majority for
             // feeds.
@@ -68,6 +68,17 @@ final class ConvergencePhase {
             cluster.run(run.documents.receiptLifetime());
             converge();
             run.documents.checkShrunk();
+        }
+    }
+
+    /** A scrub may find bit rot during the lists, and its node then counts for no quorum until it is repaired. */
+    private void compareLists(ConvergenceCheck convergence) {
+        boolean allRunning = run.deadMachine() < 0;
+        boolean mayRepeat = allRunning && plan.hasBitRot();
+        if (!run.collectionChecks.compareWithStore(convergence, allRunning && !mayRepeat)
+                && mayRepeat
+                && convergence.awaitConvergence(run.limits::resolveReportedKeys)) {
+            run.collectionChecks.compareWithStore(convergence, true);
         }
     }
 }
