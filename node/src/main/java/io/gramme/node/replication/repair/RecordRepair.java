@@ -1,5 +1,6 @@
 package io.gramme.node.replication.repair;
 
+import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordList;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordsRequest;
 import io.gramme.node.cluster.transport.PeerOutcome;
@@ -26,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Replaces an unreadable record with the merge of the other owners' copies. The index still has its version hash, so a
  * merge with the same hash proves that nothing was lost. Otherwise the merge replaces the record only after all owners
- * have responded, even if none has a copy. A sole owner keeps the record and leaves the decision to the operator.
- * Confined to the shard's event loop; reports one result.
+ * have responded, even if none has a copy. Owners that are given up are not awaited, because their replacement waits for
+ * this record. A sole owner keeps the record and leaves the decision to the operator. Confined to the shard's event loop;
+ * reports one result.
  */
 final class RecordRepair {
     private static final int TIMEOUT_MILLIS = 5_000;
@@ -37,7 +39,7 @@ final class RecordRepair {
     private final int partition;
     private final Key key;
     private final Consumer<Result> onEnd;
-    private int queriedOwners;
+    private boolean hasOtherOwners;
     private int outstanding = 1;
     private boolean allReplied = true;
     private boolean abandoned;
@@ -76,10 +78,11 @@ final class RecordRepair {
             onEnd.accept(mayOwn ? Result.WAITING : Result.NOT_OWNED);
             return;
         }
+        OwnerLiveness owners = new OwnerLiveness(ports.views().current(), ring);
         for (int owner : ring.current(partition).toArray()) {
             Member member = ring.member(owner);
-            if (owner != self && member != null) {
-                queriedOwners++;
+            hasOtherOwners |= owner != self;
+            if (owner != self && member != null && !owners.isLostOrDownAndLeaving(owner)) {
                 outstanding++;
                 ReplicaRead read =
                         new ReplicaRead(partition, ReplicaSetVersion.of(ring, partition), ReadMode.FULL, key);
@@ -140,7 +143,7 @@ final class RecordRepair {
         KeyRecord recovered = merged;
         // A purged key reads as a context without versions, which is never stored.
         if (recovered == null || recovered.siblings().isEmpty()) {
-            return allReplied && queriedOwners > 0 ? remove() : Result.WAITING;
+            return allReplied && hasOtherOwners ? remove() : Result.WAITING;
         }
         boolean lossless = records.storage().header(KeySpace.LIVE, key) instanceof HeaderFound original
                 && original.header().versionHash() == records.versionHash(recovered);

@@ -14,7 +14,10 @@ import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Entry;
 import io.gramme.ring.Key;
+import io.gramme.ring.change.ChangeResult;
+import io.gramme.ring.change.Recovery;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A record on the first node is unreadable; the other owners' copies determine how it is repaired. */
@@ -71,6 +74,20 @@ class RecordRepairTest {
         damage(cluster.node(0));
         assertThat(repair(cluster)).isEqualTo(Result.WAITING);
         assertThat(lookup(cluster)).isInstanceOf(RecordStore.ReadFailed.class);
+    }
+
+    /** Otherwise the record would wait for the lost owners, and their replacement for the record. */
+    @Test
+    void doesNotWaitForOwnersThatWereDeclaredLost() {
+        TestCluster cluster = new TestCluster(3);
+        damage(cluster.node(0));
+        cluster.kill(cluster.node(1));
+        cluster.kill(cluster.node(2));
+        assertThat(repair(cluster)).isEqualTo(Result.WAITING);
+
+        cluster.publish(((ChangeResult.Changed) Recovery.recover(cluster.ring(), Set.of(1, 2), Set.of(1, 2))).next());
+
+        assertThat(repair(cluster)).isEqualTo(Result.REPAIRED_WITH_LOSS);
     }
 
     private static RecordStore.Lookup lookup(TestCluster cluster) {
