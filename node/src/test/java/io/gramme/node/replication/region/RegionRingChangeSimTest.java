@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.api.http.Response;
 import io.gramme.node.app.RegionFixture;
 import io.gramme.node.app.RegionPurgeFixture;
+import io.gramme.node.app.StrongRegionFixture;
 import io.gramme.node.cluster.transport.RingMessage;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.plan.Edit;
@@ -60,6 +61,27 @@ class RegionRingChangeSimTest {
 
         assertThat(response.text()).isEqualTo("value");
         assertThat(response.header("Gramme-Regions")).startsWith("2/2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"local", "each"})
+    void aReadAtANodeWithoutARegionFollowsAChangeOfTheHomeRegion(String regions) {
+        RegionFixture fixture = new StrongRegionFixture("eu:3,us:1").regionFixture;
+        int outdated = fixture.startNode("za");
+        RegionPurgeFixture.assertSuccess(fixture.http.data(0).send("PUT", "/v1/kv/b/k?regions=each", "value"));
+        RingMessage.RingPull pullOfUnknownEpoch =
+                new RingMessage.RingPull(Epoch.unpack(fixture.ring(0).epoch().packed() + 100));
+        fixture.nodes.intercept((node, message) ->
+                node == outdated && message instanceof RingMessage.RingPull ? pullOfUnknownEpoch : message);
+        fixture.commit(0, new Edit.SetHome(fixture.ring(3).region().id()));
+        fixture.run(Duration.ofSeconds(5));
+        assertThat(fixture.ring(outdated).region().name()).isEqualTo("eu");
+        fixture.nodes.intercept((node, message) -> message);
+
+        Response response = fixture.http.data(outdated).get("/v1/kv/b/k?regions=" + regions);
+
+        assertThat(response.header("Gramme-Regions"))
+                .isEqualTo(regions.equals("each") ? "2/2; local=us" : "1/2; local=us");
     }
 
     @Test

@@ -24,6 +24,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.ring.Epoch;
+import io.gramme.ring.Ring;
 import java.util.function.Consumer;
 
 /** Coordinates reads. Any node can do so, because a read creates no dot. Confined to the shard's event loop. */
@@ -66,7 +67,7 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
                 route.preferences(), level, node -> route.view().peer(node).reachable(), shard.nowNanos());
         long deadlineNanos = shard.nowNanos() + request.budgetMillis() * 1_000_000L;
         Consumer<QuorumRead> onRead = outcome -> {
-            if (Quorums.readRegions(request, bucket) != RegionQuorum.LOCAL && hasOutdatedRegions(route, outcome)) {
+            if (hasOutdatedRegions(route, outcome, Quorums.readRegions(request, bucket))) {
                 restart(request, newestRoute(route.partition()), deadlineNanos, onResult);
                 return;
             }
@@ -118,12 +119,19 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
         new VersionSearch(shard, route, request.key(), required, deadlineNanos, onSearched).start();
     }
 
-    /** Whether the local quorum was read under a newer ring, in which a region was added or changed its state. */
-    private boolean hasOutdatedRegions(Route route, QuorumRead outcome) {
-        return outcome instanceof QuorumRead.Merged read
-                && read.achievedQuorum().epoch().isAfter(route.epoch())
-                && newestRoute(route.partition()).ring().regions().all().stream()
-                        .anyMatch(region -> Epoch.unpack(region.since()).isAfter(route.epoch()));
+    /**
+     * Whether the local quorum was read under a newer ring with other regions. A node whose region is not in the ring
+     * follows the home region, so even its local region can change.
+     */
+    private boolean hasOutdatedRegions(Route route, QuorumRead outcome, RegionQuorum regions) {
+        if (!(outcome instanceof QuorumRead.Merged read
+                && read.achievedQuorum().epoch().isAfter(route.epoch()))) {
+            return false;
+        }
+        Ring newest = newestRoute(route.partition()).ring();
+        boolean regionsChanged = newest.regions().all().stream()
+                .anyMatch(region -> Epoch.unpack(region.since()).isAfter(route.epoch()));
+        return newest.region().id() != route.ring().region().id() || (regions != RegionQuorum.LOCAL && regionsChanged);
     }
 
     private Route newestRoute(int partition) {
