@@ -1,7 +1,7 @@
 package io.gramme.chaos.regions;
 
-import io.gramme.chaos.cluster.RetentionPeriods;
 import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RetentionPeriods;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.AckCheck;
 import io.gramme.chaos.oracle.ReplicaInspector;
@@ -237,8 +237,7 @@ final class ReportedLagCheck {
 
     /** A version that its own region no longer has was purged, and so it is gone everywhere. */
     private boolean hasCopy(RunningNode node, Write write) {
-        return ReplicaInspector.allCopies(node, write.key).stream()
-                .anyMatch(copy -> holds(copy, write));
+        return ReplicaInspector.allCopies(node, write.key).stream().anyMatch(copy -> holds(copy, write));
     }
 
     /** Once the ledger has forgotten a purged version, a later write with an old context can cover it again. */
@@ -246,11 +245,13 @@ final class ReportedLagCheck {
         RetentionPeriods retention = cluster.shape().retention();
         boolean mayBeForgotten = retention != null
                 && retention.purges()
-                && cluster.simulation().loop().nowNanos() - write.nanos > retention.ledgerKeep().toNanos();
-        return mayBeForgotten ? record.sibling(write.dot) != null : record.context().covers(write.dot);
+                && cluster.simulation().loop().nowNanos() - write.nanos
+                        > retention.ledgerKeep().toNanos();
+        return mayBeForgotten
+                ? record.sibling(write.dot) != null
+                : record.context().covers(write.dot);
     }
 
-    
     /** The owners have such a former owner's copy too, unless the key has since been deleted and purged. */
     private static boolean hasHandedOff(RunningNode node, Key key) {
         Ring ring = node.ring();
@@ -261,7 +262,7 @@ final class ReportedLagCheck {
     }
 
     /** A machine whose store is closed, or whose node is still starting, may have the write. */
-private boolean isMissingIn(String region, Write write) {
+    private boolean isMissingIn(String region, Write write) {
         return machinesIn(region)
                 .noneMatch(machine -> machine.isRunning()
                         ? mayStore(machine.process(), write) || mayHaveLost(machine, write)

@@ -147,7 +147,8 @@ final class CollectionChecks {
                                 "has gaps or did not end in a settled cluster; last failure: " + scan.lastFailure());
             }
         });
-        return scans.values().stream().noneMatch(scan -> !scan.isComplete() || scan.paginationCheck().omitsUnreadableKeys());
+        return scans.values().stream()
+                .noneMatch(scan -> !scan.isComplete() || scan.paginationCheck().omitsUnreadableKeys());
     }
 
     private Set<PagedQuery> queries(boolean includeItems) {
