@@ -9,8 +9,11 @@ import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.Selection;
 import io.gramme.node.replication.purge.PurgeLedger;
+import io.gramme.node.store.storage.KeyPage;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.LedgerRead;
 import io.gramme.node.store.storage.RecordStore;
+import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.plan.Edit;
@@ -23,6 +26,19 @@ import org.junit.jupiter.api.Test;
 
 /** Work that is in flight when a node stops must not read its closed store. */
 class CleanStopSimTest {
+    @Test
+    void aScanAfterTheStoreHasClosedIsDropped() throws Exception {
+        PurgeFixture fixture = PurgeFixture.threeNodes(1);
+        Storage storage = fixture.records(0).storage();
+        fixture.nodes.get(0).node.stop(() -> {});
+        fixture.run(Duration.ofSeconds(15));
+        List<KeyPage> pages = new ArrayList<>();
+
+        storage.scanPage(KeySpace.LIVE, 0, null, 10, pages::add);
+
+        assertThat(pages).isEmpty();
+    }
+
     @Test
     void aListByHashEndsAfterTheStoreHasClosed() throws Exception {
         PurgeFixture fixture = PurgeFixture.of(1, 3, new FeatureLevel(3, "0.3.0"), "replication.partitions", "256");

@@ -49,7 +49,7 @@ final class GroupScan {
         NameRange range = rangeOf(scan);
         ShardStore store = shard.store();
         selectPartitions();
-        if (store == null || store.records().storage().isClosed() || partitions.isEmpty()) {
+        if (store == null || partitions.isEmpty()) {
             return TermPage.declined(range, false);
         }
         ShardTermIndexes indexes = store.records().storage().terms();

@@ -73,9 +73,7 @@ final class HintCount {
     }
 
     private void countNextPage() {
-        if (!storage.isClosed()) {
-            storage.prefetcher().read(this::readPage, this::onPage);
-        }
+        storage.prefetcher().read(this::readPage, this::onPage);
     }
 
     private Page readPage() {

@@ -153,9 +153,7 @@ public final class Hints implements HintStore {
             awaitingRecount.set(partition);
             ports.timers().schedule(RECOUNT_DELAY_MILLIS, () -> {
                 awaitingRecount.clear(partition);
-                if (!storage().isClosed()) {
-                    recount(partition);
-                }
+                recount(partition);
             });
         }
     }

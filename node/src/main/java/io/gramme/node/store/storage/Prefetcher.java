@@ -76,7 +76,7 @@ public interface Prefetcher {
      *
      * <p>A storage call that needs the disk, or a cursor that has passed many removals, abandons the attempt with an
      * unchecked exception. The next attempt finds the data in memory and does not pass those removals again. The result
-     * is therefore what one uninterrupted call would return at that moment.
+     * is therefore what one uninterrupted call would return at that moment. Once the store has closed, nothing is called.
      *
      * @param reads must bound the number of keys that it visits, close its cursors, and be safe to abandon at any
      *     storage call. It must not write

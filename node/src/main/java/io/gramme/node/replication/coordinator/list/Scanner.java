@@ -82,7 +82,6 @@ public final class Scanner {
     private @Nullable ScanPage scanNow(Scan scan) {
         ShardStore store = shard.store();
         if (store == null
-                || store.records().storage().isClosed()
                 || !isOwner(scan.partition())
                 || !shard.trust().allows(scan.partition(), ReplicaUse.REPORT_ABSENCE)) {
             return null;

@@ -264,6 +264,9 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
     }
 
     private void run(PendingRead read, Runnable reads, Runnable onDone) {
+        if (closed) {
+            return;
+        }
         if (!attempt(read, reads)) {
             new Wait(read, () -> run(read, reads, onDone)).begin();
             return;
@@ -277,7 +280,7 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
         }
     }
 
-    /** Drops the waiting tasks. */
+    /** Drops the waiting tasks and all later ones. Timers and late replies run until the process exits. */
     void close() {
         closed = true;
         waiting.clear();
