@@ -82,7 +82,7 @@ final class RecordRepair {
         for (int owner : ring.current(partition).toArray()) {
             Member member = ring.member(owner);
             hasOtherOwners |= owner != self;
-            if (owner != self && member != null && !owners.isLostOrDownAndLeaving(owner)) {
+            if (owner != self && member != null && !isGivenUp(owners, owner)) {
                 outstanding++;
                 ReplicaRead read =
                         new ReplicaRead(partition, ReplicaSetVersion.of(ring, partition), ReadMode.FULL, key);
@@ -90,6 +90,13 @@ final class RecordRepair {
             }
         }
         countDown();
+    }
+
+    /** Just after startup, a leaving owner that has not been seen yet may well be running. */
+    private static boolean isGivenUp(OwnerLiveness owners, int owner) {
+        return owners.view().isRestoreRuledOut()
+                ? owners.isLostOrDownAndLeaving(owner)
+                : owners.ring().isLost(owner);
     }
 
     private void onRead(Ring ring, Member owner, PeerOutcome outcome) {
