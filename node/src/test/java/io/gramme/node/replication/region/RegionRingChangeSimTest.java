@@ -44,10 +44,7 @@ class RegionRingChangeSimTest {
         RegionFixture fixture = RegionFixture.bootstrap("eu:3", ROUND_TRIP, SETTINGS);
         int outdated = fixture.startNode("eu");
         int addedNode = fixture.startNode("us");
-        RingMessage.RingPull pullOfUnknownEpoch =
-                new RingMessage.RingPull(Epoch.unpack(fixture.ring(0).epoch().packed() + 100));
-        fixture.nodes.intercept((node, message) ->
-                node == outdated && message instanceof RingMessage.RingPull ? pullOfUnknownEpoch : message);
+        withholdRings(fixture, outdated);
         fixture.commit(0, new Edit.AddRegion("us", 1), new Edit.Join(fixture.joiningNode(addedNode)));
         fixture.runUntil(
                 "us serves",
@@ -69,10 +66,7 @@ class RegionRingChangeSimTest {
         RegionFixture fixture = new StrongRegionFixture("eu:3,us:1").regionFixture;
         int outdated = fixture.startNode("za");
         RegionPurgeFixture.assertSuccess(fixture.http.data(0).send("PUT", "/v1/kv/b/k?regions=each", "value"));
-        RingMessage.RingPull pullOfUnknownEpoch =
-                new RingMessage.RingPull(Epoch.unpack(fixture.ring(0).epoch().packed() + 100));
-        fixture.nodes.intercept((node, message) ->
-                node == outdated && message instanceof RingMessage.RingPull ? pullOfUnknownEpoch : message);
+        withholdRings(fixture, outdated);
         fixture.commit(0, new Edit.SetHome(fixture.ring(3).region().id()));
         fixture.run(Duration.ofSeconds(5));
         assertThat(fixture.ring(outdated).region().name()).isEqualTo("eu");
@@ -108,5 +102,13 @@ class RegionRingChangeSimTest {
         }
 
         assertThat(fetchesSoFar).as("one fetch from each region").containsExactly(1, 1, 1, 2);
+    }
+
+    /** Keeps a node on its ring until the interceptor is replaced. */
+    private static void withholdRings(RegionFixture fixture, int outdated) {
+        RingMessage.RingPull pullOfUnknownEpoch =
+                new RingMessage.RingPull(Epoch.unpack(fixture.ring(0).epoch().packed() + 100));
+        fixture.nodes.intercept((node, message) ->
+                node == outdated && message instanceof RingMessage.RingPull ? pullOfUnknownEpoch : message);
     }
 }
