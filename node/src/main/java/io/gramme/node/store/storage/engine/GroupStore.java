@@ -150,6 +150,7 @@ final class GroupStore {
     void addPending(PendingWrite write) {
         pending.put(write.indexKey, write);
         uncommittedWrites++;
+        recentKeys.addUncommitted(write.indexKey, 1);
     }
 
     void onCommitted(PendingWrite write, long position) {
@@ -164,6 +165,7 @@ final class GroupStore {
             write.termUpdate.run();
         }
         uncommittedWrites--;
+        recentKeys.addUncommitted(write.indexKey, -1);
         writesBeforeDefinition = Math.max(0, writesBeforeDefinition - 1);
         if (write.entry != null && recentKeys.isEnabled()) {
             recentKeys.putRecord(write.indexKey, new Storage.Found(write.entry));

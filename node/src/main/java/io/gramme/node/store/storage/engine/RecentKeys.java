@@ -6,6 +6,7 @@ import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.ReadOutcome;
 import io.gramme.ring.Key;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>There are two generations. A key that is used moves to the young one, and the old one is dropped whenever the young
  * one is full or has reached its age. The keys of requests in flight are kept, up to the size of another generation,
- * because other keys can fill both while a request waits for a peer.
+ * because other keys can fill both while a request waits for a peer. Keys with uncommitted writes always keep their
+ * lookups, because a commit cannot wait for the disk.
  */
 final class RecentKeys {
     static final long GENERATION_NANOS = 5_000_000_000L;
@@ -54,6 +56,7 @@ final class RecentKeys {
         final @Nullable IndexLookup[] lookups = new IndexLookup[SPACES];
         final @Nullable ReadOutcome[] records = new ReadOutcome[SPACES];
         byte[] indexKey;
+        int uncommittedWrites;
 
         Slot(byte[] indexKey) {
             this.indexKey = indexKey;
@@ -98,6 +101,14 @@ final class RecentKeys {
         keysInFlight = keys;
     }
 
+    /** Counts the start (1) or the commit (-1) of a write. The write may be older than the key's slot. */
+    void addUncommitted(byte[] indexKey, int writes) {
+        Slot slot = find(indexKey);
+        if (slot != null) {
+            slot.uncommittedWrites = Math.max(0, slot.uncommittedWrites + writes);
+        }
+    }
+
     void age(long nowNanos) {
         youngNanos += Math.max(0, Math.min(MAX_GAP_NANOS, nowNanos - lastNanos));
         lastNanos = nowNanos;
@@ -106,13 +117,16 @@ final class RecentKeys {
         }
     }
 
-    /** Drops the old generation, except for the keys in flight. */
+    /** Drops the old generation, except for the keys in use. */
     private void evict() {
         Set<Long> hashes = keysInFlight.get().map(Key::hash).collect(Collectors.toSet());
         long freeBytes = GENERATION_BYTES;
         for (Slot slot : old.keySet()) {
             if (hashes.contains(IndexKey.hash(slot.indexKey)) && slot.bytes() <= freeBytes) {
                 freeBytes -= slot.bytes();
+                young.put(slot, slot);
+            } else if (slot.uncommittedWrites > 0) {
+                Arrays.fill(slot.records, null);
                 young.put(slot, slot);
             }
         }
