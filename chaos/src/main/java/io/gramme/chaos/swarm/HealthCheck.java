@@ -9,6 +9,7 @@ import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.base.metrics.ClusterHealthSample;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.Crash;
+import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.ring.Ring;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,12 +17,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Ends a run with lasting faults, and compares each node's health and readiness with what its requests can do. */
 final class HealthCheck {
-    /** Long enough for every node to notice every fault. */
+    /** Long enough for every node to suspect every member that it cannot reach. */
     private static final Duration SETTLE_TIME = Duration.ofSeconds(30);
 
     private static final long DISK_BYTES = 1L << 40;
@@ -123,9 +125,28 @@ final class HealthCheck {
         }
         if (isReady && health.withoutQuorum() == 0) {
             List<String> failures = liveness.probeDefaults(machine);
+            if (!failures.isEmpty() && awaitVerdicts(node)) {
+                check(machine, ring, isHarmless, isAnyMemberReachable);
+                return;
+            }
             failures.stream().limit(1).forEach(failure -> report(node, "reports " + health + ", but " + failure));
             run.coverage.count(CoverageEvent.HEALTH_CHECKED);
         }
+    }
+
+    /**
+     * Waits while a node that reaches a majority suspects a member of its region, which counts as up until then. A
+     * suspicion that no peer confirms lasts several times longer.
+     *
+     * @return whether there was such a suspicion, and it has ended
+     */
+    private boolean awaitVerdicts(RunningNode node) {
+        BooleanSupplier isDecided = () -> Objects.requireNonNull(node.ring()).localMembers().stream()
+                .noneMatch(member ->
+                        NodeHealth.view(node.node()).peer(member.index()).liveness() == Liveness.SUSPECT);
+        return NodeHealth.view(node.node()).lostMajorityMessage().isEmpty()
+                && !isDecided.getAsBoolean()
+                && cluster.runUntil(SETTLE_TIME, isDecided);
     }
 
     private void report(RunningNode node, String problem) {

@@ -42,7 +42,7 @@ public final class NodeHealth {
 
     /** Returns the single failures that the cluster would not survive or not heal. The node must have a ring. */
     public static SingleFailures singleFailures(Node node) {
-        ClusterView view = node.views(0).current();
+        ClusterView view = view(node);
         return SingleFailures.of(view, Objects.requireNonNull(view.ring()), inputs(node));
     }
 
@@ -99,5 +99,10 @@ public final class NodeHealth {
     /** Returns each bucket's usage of the node. */
     public static List<BucketUsage> usage(Node node) {
         return node.shards.usage().buckets();
+    }
+
+    /** Returns the node's view of its peers. */
+    public static ClusterView view(Node node) {
+        return node.views(0).current();
     }
 }
