@@ -22,4 +22,5 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
+      - run: .ci/system slow
       - run: ./chaos/run seeds $((1000000 + GITHUB_RUN_NUMBER * 1000))

@@ -49,7 +49,7 @@ class MutationsTest {
 
     /** An outdated patch is no fault of the product, so it does not fail the tests that run while one works. */
     @Test
-    @Tag("slow")
+    @Tag("full")
     void everyPatchApplies() throws IOException, PatchException {
         for (Mutation mutation : mutations()) {
             assertThatCode(() -> mutation.apply(ROOT)).as(mutation.name()).doesNotThrowAnyException();
@@ -58,7 +58,7 @@ class MutationsTest {
 
     /** To save time, patches that change different files are compiled together. */
     @Test
-    @Tag("slow")
+    @Tag("full")
     void everyPatchCompiles(@TempDir Path tempDirectory) throws IOException, PatchException {
         MutationHarness harness = new MutationHarness(ROOT, tempDirectory, TestClassPath.get(), 1);
         List<Map<String, List<String>>> batches = new ArrayList<>();

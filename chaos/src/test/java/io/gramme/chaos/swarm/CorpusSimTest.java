@@ -13,16 +13,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs each plan that has ever failed, under the schedule that failed. {@code ./chaos/run corpus} runs more. Plans wait
- * in {@code corpus/open} until their cause is fixed.
+ * Runs each plan that has ever failed, under the schedule that failed. {@code ./chaos/run corpus} runs more.
  */
-@Tag("slow")
+@Tag("full")
 class CorpusSimTest {
     private static final SwarmScenario SWARM = new SwarmScenario();
 
     static List<Path> plans() throws IOException {
         try (Stream<Path> files = Files.list(Path.of("corpus"))) {
-            return files.filter(Files::isRegularFile).sorted().toList();
+            return files.sorted().toList();
         }
     }
 

@@ -18,7 +18,7 @@ class MutationsTest {
             IntStream.rangeClosed(1, 16).boxed().toList();
 
     @Test
-    @Tag("slow")
+    @Tag("full")
     void everyPatchAppliesAndNamesACaseOfItsRule() throws IOException {
         List<Case> cases = Suite.cases(ROOT);
         for (Mutation mutation : Mutation.readAll(ROOT)) {

@@ -4,6 +4,7 @@ import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The short form of {@code ./chaos/run strong}, without partitions and a join. */
 @EnabledOnOs({OS.LINUX, OS.MAC})
+@Tag("slow")
 class StrongUnderFaultsIT {
     private static final int ROUNDS = 4;
 

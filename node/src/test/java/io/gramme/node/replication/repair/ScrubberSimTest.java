@@ -91,6 +91,7 @@ class ScrubberSimTest {
     }
 
     @Test
+    @Tag("slow")
     void readsAnIntactStoreWithinAWeekAndReportsNothing() {
         fill(1_000);
         start();
@@ -116,6 +117,7 @@ class ScrubberSimTest {
     }
 
     @Test
+    @Tag("slow")
     void driftThatHidesADifferenceIsFoundToo() {
         List<Key> keys = fill(300);
         Key key = keys.get(7);
@@ -135,6 +137,7 @@ class ScrubberSimTest {
 
     /** The scan of each of a partition's leaves hits the same bad index page. */
     @Test
+    @Tag("slow")
     void reportsAnUnreadableIndexOncePerRoundAndPartition() {
         fill(300);
         MerkleTrees damagedTrees = new MerkleTrees() {

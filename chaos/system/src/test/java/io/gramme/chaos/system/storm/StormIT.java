@@ -2,9 +2,11 @@ package io.gramme.chaos.system.storm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Tag("slow")
 class StormIT {
     /** The seeds have unfinished uploads, reads on streams and long batches. A busy machine may recover slowly. */
     @Test
