@@ -13,8 +13,16 @@ import java.nio.file.Path;
 record FailedPlans(Path directory, PrintStream out) {
     private static final int MAX_COMMENT_CHARACTERS = 300;
 
-    void save(String name, SwarmPlan plan, Verdict verdict) throws IOException {
-        Path file = Files.createDirectories(directory).resolve(name + PlanFile.EXTENSION);
+    /** Only reports a failure to write, because the seed still reproduces the run and the batch should continue. */
+    void save(String name, SwarmPlan plan, Verdict verdict) {
+        try {
+            write(Files.createDirectories(directory).resolve(name + PlanFile.EXTENSION), plan, verdict);
+        } catch (IOException e) {
+            out.println("cannot save the plan in " + directory + "; choose another directory with --save: " + e);
+        }
+    }
+
+    private void write(Path file, SwarmPlan plan, Verdict verdict) throws IOException {
         String problem = verdict.problems().get(0);
         PlanFile.write(
                 file,
@@ -24,7 +32,7 @@ record FailedPlans(Path directory, PrintStream out) {
         out.println("saved " + plan.steps().size() + " steps in " + file);
     }
 
-    void shrinkAndSave(String name, SwarmPlan plan, Verdict verdict) throws IOException {
+    void shrinkAndSave(String name, SwarmPlan plan, Verdict verdict) {
         save(name + "-shrunk", new SwarmScenario().shrink(plan, verdict.cause()), verdict);
     }
 }

@@ -2,12 +2,13 @@ package io.gramme.chaos.run;
 
 import io.gramme.chaos.sim.Verdict;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,34 +19,37 @@ final class ResultFile implements AutoCloseable {
     private static final String PROBLEM_SEPARATOR = " | ";
     private static final int FIELD_COUNT = 6;
 
-    private final PrintWriter writer;
+    private final Writer writer;
 
-    private ResultFile(PrintWriter writer) {
+    private ResultFile(Writer writer) {
         this.writer = writer;
     }
 
     /** Returns an instance that discards all results. */
     static ResultFile none() {
-        return new ResultFile(new PrintWriter(Writer.nullWriter()));
+        return new ResultFile(Writer.nullWriter());
     }
 
     /** Creates the file, or appends to it when resuming. */
     static ResultFile open(Path file, SimOptions options) throws IOException {
-        if (options.output().resume() && Files.exists(file)) {
-            return new ResultFile(new PrintWriter(Files.newBufferedWriter(file, StandardOpenOption.APPEND), false));
+        if (options.output().resume() && Files.exists(file) && Files.size(file) > 0) {
+            return new ResultFile(Files.newBufferedWriter(file, StandardOpenOption.APPEND));
         }
         Path directory = file.toAbsolutePath().getParent();
         if (directory != null) {
             Files.createDirectories(directory);
         }
-        PrintWriter writer = new PrintWriter(Files.newBufferedWriter(file));
-        writer.println(options.description());
-        writer.println("seed verdict trace events virtual-ms problems");
-        return new ResultFile(writer);
+        Files.writeString(file, header(options));
+        return new ResultFile(Files.newBufferedWriter(file, StandardOpenOption.APPEND));
+    }
+
+    private static String header(SimOptions options) {
+        return options.description() + "\nseed verdict trace events virtual-ms problems\n";
     }
 
     /**
-     * Adds the verdicts in the file to the report, and returns the first seed that is not in it.
+     * Adds the verdicts in the file to the report, and returns the first seed that is not in it. Removes an incomplete
+     * last line or header, which a full disk or a power cut leaves.
      *
      * @throws SimOptions.UsageException if the file belongs to a different run
      */
@@ -54,12 +58,22 @@ final class ResultFile implements AutoCloseable {
         if (file == null || !options.output().resume() || !Files.exists(file)) {
             return options.firstSeed();
         }
-        List<String> lines = Files.readAllLines(file);
-        if (lines.isEmpty() || !lines.get(0).equals(options.description())) {
+        byte[] bytes = Files.readAllBytes(file);
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        if (header(options).startsWith(text)) {
+            truncate(file, 0);
+            return options.firstSeed();
+        }
+        if (!text.lines().findFirst().orElseThrow().equals(options.description())) {
             throw new SimOptions.UsageException(file + " does not begin with '" + options.description() + "'");
         }
+        int completeBytes = bytes.length;
+        while (completeBytes > 0 && bytes[completeBytes - 1] != '\n') {
+            completeBytes--;
+        }
+        truncate(file, completeBytes);
         long next = options.firstSeed();
-        for (String line : lines) {
+        for (String line : Files.readAllLines(file)) {
             String[] fields = line.split(" ", FIELD_COUNT);
             if (next <= options.lastSeed() && line.startsWith(next + " ") && fields.length == FIELD_COUNT) {
                 String problems = fields[FIELD_COUNT - 1] + PROBLEM_SEPARATOR;
@@ -70,24 +84,31 @@ final class ResultFile implements AutoCloseable {
         return next;
     }
 
-    void add(long seed, Verdict verdict) {
-        writer.printf(
-                "%d %s %s %d %d %s%n",
+    private static void truncate(Path file, long bytes) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.truncate(bytes);
+        }
+    }
+
+    void add(long seed, Verdict verdict) throws IOException {
+        writeLine(String.format(
+                Locale.ROOT,
+                "%d %s %s %d %d %s",
                 seed,
                 verdict.passed() ? "green" : "RED",
                 verdict.traceHash(),
                 verdict.events(),
                 verdict.virtualMillis(),
-                String.join(PROBLEM_SEPARATOR, verdict.problems()).replace('\n', ' '));
+                String.join(PROBLEM_SEPARATOR, verdict.problems()).replace('\n', ' ')));
+    }
+
+    void writeLine(String text) throws IOException {
+        writer.write(text + "\n");
         writer.flush();
     }
 
-    void writeSummary(String text) {
-        writer.println(text);
-    }
-
     @Override
-    public void close() {
+    public void close() throws IOException {
         writer.close();
     }
 }

@@ -15,11 +15,11 @@ import java.util.SortedMap;
 public final class SimMain {
     private SimMain() {}
 
-    public static void main(String[] arguments) throws IOException {
+    public static void main(String[] arguments) {
         System.exit(run(List.of(arguments), System.out));
     }
 
-    static int run(List<String> arguments, PrintStream out) throws IOException {
+    static int run(List<String> arguments, PrintStream out) {
         if (!arguments.isEmpty() && arguments.get(0).equals("long")) {
             return LongRun.run(arguments.subList(1, arguments.size()), out);
         }

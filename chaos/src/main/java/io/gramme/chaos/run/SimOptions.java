@@ -102,16 +102,26 @@ record SimOptions(
         int separatorIndex = range.indexOf("..");
         long first = parseNumber(separatorIndex < 0 ? range : range.substring(0, separatorIndex));
         long last = separatorIndex < 0 ? first : parseNumber(range.substring(separatorIndex + 2));
-        int operations = (int) parseNumber(given.getOrDefault("--operations", "500"));
-        if (first > last || operations < 1) {
-            throw new UsageException("the range " + range + " is empty, or --operations is less than 1");
+        if (first > last || last == Long.MAX_VALUE) {
+            throw new UsageException("the range " + range + " must not be empty, and must end below " + Long.MAX_VALUE);
+        }
+        long operations = parseNumber(given.getOrDefault("--operations", "500"));
+        if (operations < 1 || operations > Integer.MAX_VALUE) {
+            throw new UsageException("--operations must be 1 to " + Integer.MAX_VALUE + ", not " + operations);
         }
         if (output.historyFile != null && first != last) {
             throw new UsageException("--history needs a single seed or schedule, not " + range);
         }
         String scenario = given.getOrDefault("--scenario", defaultScenario);
         return new SimOptions(
-                scenario, planFile, first, last, operations, (int) jobs, techniques(given.get("--without")), output);
+                scenario,
+                planFile,
+                first,
+                last,
+                (int) operations,
+                (int) jobs,
+                techniques(given.get("--without")),
+                output);
     }
 
     private static Map<String, String> byName(List<String> arguments) throws UsageException {
@@ -183,8 +193,13 @@ record SimOptions(
 
     /** The command that repeats one seed of this run with its trace. */
     String repeatCommand(long seed) {
-        String source =
-                planFile == null ? "--scenario " + scenario + " --operations " + operations : "--plan " + planFile;
+        String source = planFile == null
+                ? "--scenario " + scenario + " --operations " + operations
+                : "--plan " + quoted(planFile);
         return "./chaos/run sim " + source + withoutOption() + " --" + unit() + " " + seed + " --trace";
+    }
+
+    private static String quoted(String shellWord) {
+        return shellWord.matches("[\\w./-]+") ? shellWord : "'" + shellWord.replace("'", "'\\''") + "'";
     }
 }

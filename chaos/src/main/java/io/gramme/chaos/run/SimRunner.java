@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a scenario for each seed, prints failures with a command to reproduce them, saves their plans, and reports them by cause. */
 final class SimRunner {
@@ -43,18 +45,25 @@ final class SimRunner {
     }
 
     /** Returns the number of failed seeds. */
-    long run() throws IOException, SimOptions.UsageException {
+    long run() throws SimOptions.UsageException {
         if (options.output().historyFile() != null && !(scenario instanceof HistoryScenario)) {
             throw new SimOptions.UsageException(
                     "the scenario " + scenario.name() + " has no history; use --scenario strong");
         }
         String name = options.output().resultsFile();
-        Path file = name == null ? null : Path.of(name);
+        try {
+            return runBatch(name == null ? null : Path.of(name));
+        } catch (IOException e) {
+            throw new SimOptions.UsageException("cannot use the result file " + name + ": " + e);
+        }
+    }
+
+    private long runBatch(@Nullable Path file) throws IOException, SimOptions.UsageException {
         long firstSeed = ResultFile.resume(file, options, report);
         long earlierFailures = report.failures();
         Duration cpuAtStart = processCpu();
         if (firstSeed > options.firstSeed()) {
-            out.printf("seeds %d..%d are already in %s%n", options.firstSeed(), firstSeed - 1, file);
+            out.printf(Locale.ROOT, "seeds %d..%d are already in %s%n", options.firstSeed(), firstSeed - 1, file);
         }
         try (ResultFile results = file == null ? ResultFile.none() : ResultFile.open(file, options)) {
             if (options.jobs() == 1) {
@@ -65,7 +74,7 @@ final class SimRunner {
                 runInParallel(firstSeed, results);
             }
             String summary = summary(firstSeed);
-            results.writeSummary(summary);
+            results.writeLine(summary);
             out.println(summary);
             checkCoverage();
         }
@@ -137,17 +146,17 @@ final class SimRunner {
         if (!verdict.passed()) {
             failures++;
             verdict.problems().forEach(out::println);
-            out.printf("%s %d failed; repeat: %s%n", options.unit(), seed, options.repeatCommand(seed));
+            out.printf(Locale.ROOT, "%s %d failed; repeat: %s%n", options.unit(), seed, options.repeatCommand(seed));
             if (scenario instanceof PlannedScenario planned) {
                 savePlan(scenario.name() + "-" + seed, planned.plan(seed, options.operations()), verdict, isNewCause);
             }
         }
         if (seedCount % SEEDS_PER_PROGRESS_LINE == 0) {
-            out.printf("%d seeds, %d failed%n", seedCount, failures);
+            out.printf(Locale.ROOT, "%d seeds, %d failed%n", seedCount, failures);
         }
     }
 
-    private void savePlan(String name, SwarmPlan plan, Verdict verdict, boolean isNewCause) throws IOException {
+    private void savePlan(String name, SwarmPlan plan, Verdict verdict, boolean isNewCause) {
         FailedPlans plans = new FailedPlans(Path.of(options.output().plansDirectory()), out);
         plans.save(name, plan, verdict);
         if (isNewCause && options.output().shrink()) {
@@ -159,6 +168,7 @@ final class SimRunner {
 
     private String summary(long firstSeed) {
         return String.format(
+                Locale.ROOT,
                 "%s: %ss %d..%d: %d failed; %d events, %d virtual seconds",
                 options.description(),
                 options.unit(),

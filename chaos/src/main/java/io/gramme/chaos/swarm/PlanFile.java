@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -27,6 +28,26 @@ public final class PlanFile {
 
     /** A number would turn the plan into an upgrade with the next release, which disables the checks of faultless runs. */
     private static final String NEWEST = "newest";
+
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
+    private static final Set<String> FIELD_NAMES = Set.of(
+            "seed",
+            "schedule",
+            "nodes",
+            "shards",
+            "segmentBytes",
+            "deltaBytes",
+            "retention",
+            "featureLevel",
+            "regions",
+            "roundTripsMillis",
+            "diskFaultMachine",
+            "deadMachine",
+            "spares",
+            "keys",
+            "valueBytes",
+            "keyMix",
+            "losesNodes");
 
     private final Map<String, String> fields = new HashMap<>();
     private final SortedMap<String, String> flags = new TreeMap<>();
@@ -79,8 +100,13 @@ public final class PlanFile {
     /** @throws IOException if the file cannot be read or is malformed */
     public static SwarmPlan read(Path file) throws IOException {
         PlanFile parsed = new PlanFile();
+        String text = Files.readString(file).replace(BYTE_ORDER_MARK, "");
+        if (!text.endsWith("\n")) {
+            throw new IOException(file + " may be truncated, because it does not end with a line break");
+        }
         try {
-            Files.readAllLines(file).stream()
+            text.lines()
+                    .map(String::stripLeading)
                     .filter(line -> !line.isBlank() && !line.startsWith("#"))
                     .forEach(parsed::add);
             return parsed.toPlan();
@@ -105,7 +131,12 @@ public final class PlanFile {
                 String[] parts = split(line, 3);
                 flags.put(parts[1], parts[2]);
             }
-            default -> fields.put(nameAndValue[0], nameAndValue.length == 2 ? nameAndValue[1] : "");
+            default -> {
+                if (!FIELD_NAMES.contains(nameAndValue[0])) {
+                    throw new IllegalArgumentException("the line \"" + line + "\" begins with an unknown name");
+                }
+                fields.put(nameAndValue[0], nameAndValue.length == 2 ? nameAndValue[1] : "");
+            }
         }
     }
 

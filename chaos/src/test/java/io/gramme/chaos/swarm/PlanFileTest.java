@@ -36,4 +36,34 @@ class PlanFileTest {
         Files.writeString(file, "seed 1\n");
         assertThatIOException().isThrownBy(() -> PlanFile.read(file)).withMessageContaining("no line \"schedule\"");
     }
+
+    @Test
+    void refusesAFileThatEndsWithinALine() throws IOException {
+        Path file = directory.resolve("a.plan");
+        PlanFile.write(file, SwarmPlan.generate(3, 20), "");
+        Files.writeString(file, Files.readString(file) + "step 900 0 READ 0 12");
+
+        assertThatIOException().isThrownBy(() -> PlanFile.read(file)).withMessageContaining("truncated");
+    }
+
+    @Test
+    void refusesALineThatItDoesNotKnow() throws IOException {
+        Path file = directory.resolve("a.plan");
+        PlanFile.write(file, SwarmPlan.generate(3, 20), "");
+        Files.writeString(file, Files.readString(file) + "stpe 900 0 READ 0 7\n");
+
+        assertThatIOException().isThrownBy(() -> PlanFile.read(file)).withMessageContaining("stpe 900");
+    }
+
+    @Test
+    void ignoresAByteOrderMarkCarriageReturnsAndIndentation() throws IOException {
+        Path file = directory.resolve("a.plan");
+        SwarmPlan plan = SwarmPlan.generate(3, 20);
+        PlanFile.write(file, plan, "");
+        Files.writeString(
+                file,
+                "\uFEFF" + Files.readString(file).replace("\nstep", "\n  step").replace("\n", "\r\n"));
+
+        assertThat(PlanFile.read(file)).isEqualTo(plan);
+    }
 }

@@ -1,0 +1,137 @@
+package io.gramme.chaos.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.gramme.chaos.sim.Trace;
+import io.gramme.chaos.sim.Verdict;
+import io.gramme.chaos.swarm.PlannedScenario;
+import io.gramme.chaos.swarm.SwarmPlan;
+import io.gramme.history.HistoryWriter;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** Batches with unusual options and damaged files. Isolated because one test changes the default locale. */
+@Isolated
+class SimRunnerTest {
+    private static final long FAILING_SEED = 7;
+
+    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    private final PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void refusesNumbersThatWouldOverflow() {
+        for (List<String> arguments : List.of(
+                List.of("--seed", "9223372036854775807"), List.of("--seed", "1", "--operations", "4294967316"))) {
+            assertThatExceptionOfType(SimOptions.UsageException.class)
+                    .isThrownBy(() -> SimOptions.parse(arguments, "fixed"))
+                    .withMessageContaining(arguments.get(arguments.size() - 1));
+        }
+    }
+
+    @Test
+    void quotesThePlanInTheCommandThatRepeatsARun() throws Exception {
+        SimOptions options = SimOptions.parse(List.of("--plan", "today's plans/a.plan"), "fixed");
+
+        assertThat(options.repeatCommand(4))
+                .isEqualTo("./chaos/run sim --plan 'today'\\''s plans/a.plan' --schedule 4 --trace");
+    }
+
+    @Test
+    void finishesTheBatchIfAPlanCannotBeSaved() throws Exception {
+        Path notADirectory = Files.createFile(directory.resolve("file"));
+
+        assertThat(run("--seeds", "6..9", "--save", notADirectory.toString())).isEqualTo(1);
+
+        assertThat(output()).contains("cannot save the plan in " + notADirectory, "1 of 4 failed");
+    }
+
+    @Test
+    void anUnwritableResultFileIsNotAFailedRun() throws IOException {
+        Path results = Files.createFile(directory.resolve("file")).resolve("results.txt");
+
+        assertThat(SimMain.run(List.of("--seed", "1", "--results", results.toString()), out))
+                .isEqualTo(2);
+
+        assertThat(output()).contains("cannot use the result file " + results);
+    }
+
+    @Test
+    void resumesAFileThatWasCutAtAnyByte() throws Exception {
+        Path results = directory.resolve("results.txt");
+        String[] arguments = {"--seeds", "1..2", "--results", results.toString(), "--resume"};
+        run(arguments);
+        String complete = Files.readString(results);
+        String verdicts = complete.substring(0, complete.lastIndexOf("scenario "));
+
+        for (int length = 0; length <= verdicts.length(); length++) {
+            Files.writeString(results, verdicts.substring(0, length));
+
+            assertThat(run(arguments)).as("cut at %d", length).isZero();
+            assertThat(Files.readString(results)).as("cut at %d", length).startsWith(verdicts);
+        }
+    }
+
+    @Test
+    void leavesAnotherFileUnchangedWhenAskedToResumeIt() throws IOException {
+        Path notes = Files.writeString(directory.resolve("notes.txt"), "no line break");
+
+        assertThatExceptionOfType(SimOptions.UsageException.class)
+                .isThrownBy(() -> run("--seed", "1", "--results", notes.toString(), "--resume"));
+
+        assertThat(notes).hasContent("no line break");
+    }
+
+    @Test
+    void resumesInALocaleWithOtherDigits() throws Exception {
+        String results = directory.resolve("results.txt").toString();
+        Locale original = Locale.getDefault(Locale.Category.FORMAT);
+        Locale.setDefault(Locale.Category.FORMAT, Locale.forLanguageTag("ar-EG-u-nu-arab"));
+        try {
+            run("--seeds", "1..2", "--results", results);
+            run("--seeds", "1..3", "--results", results, "--resume");
+        } finally {
+            Locale.setDefault(Locale.Category.FORMAT, original);
+        }
+
+        assertThat(output()).contains("seeds 1..2 are already in", "seeds 3..3: 0 failed");
+    }
+
+    private long run(String... arguments) throws IOException, SimOptions.UsageException {
+        return new SimRunner(new FixedVerdicts(), SimOptions.parse(List.of(arguments), "fixed"), out).run();
+    }
+
+    private String output() {
+        return printed.toString(StandardCharsets.UTF_8);
+    }
+
+    /** Fails for one seed, without starting a cluster. */
+    private static final class FixedVerdicts implements PlannedScenario {
+        @Override
+        public String name() {
+            return "fixed";
+        }
+
+        @Override
+        public SwarmPlan plan(long seed, int operations) {
+            return SwarmPlan.generate(seed, 1);
+        }
+
+        @Override
+        public Verdict run(SwarmPlan plan, Trace trace, HistoryWriter history) {
+            return new Verdict(plan.seed() == FAILING_SEED ? List.of("lost a write") : List.of(), "hash", 1, 1);
+        }
+    }
+}
