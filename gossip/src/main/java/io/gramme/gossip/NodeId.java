@@ -1,5 +1,7 @@
 package io.gramme.gossip;
 
+import java.util.Locale;
+
 /**
  * The identity of a data directory: 128 random bits, generated with the directory and never reused. Ids are ordered as
  * unsigned numbers. Zero is not a valid id.
@@ -23,6 +25,6 @@ public record NodeId(long high, long low) implements Comparable<NodeId> {
     /** 32 lower-case hexadecimal digits. */
     @Override
     public String toString() {
-        return String.format("%016x%016x", high, low);
+        return String.format(Locale.ROOT, "%016x%016x", high, low);
     }
 }

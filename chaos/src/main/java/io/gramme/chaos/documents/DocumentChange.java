@@ -7,6 +7,7 @@ import io.gramme.node.store.causality.CausalContext;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -178,6 +179,7 @@ final class DocumentChange {
     @Override
     public String toString() {
         return String.format(
+                Locale.ROOT,
                 "change %d (at %.3f s; %d attempts, %d refused, %d forwards, acknowledged as %s)",
                 number,
                 startNanos / 1e9,

@@ -4,6 +4,7 @@ import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.replication.feed.FeedSelection;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * What a consumer follows, and how it behaves.
@@ -63,6 +64,7 @@ record ConsumerBehavior(
     @Override
     public String toString() {
         return String.format(
+                Locale.ROOT,
                 "consumer %d (%s/%s*%s, part %d/%d, from %s)",
                 number,
                 new String(selection.bucket(), StandardCharsets.UTF_8),

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -84,7 +85,7 @@ record Mutation(
         lines.stream()
                 .filter(line -> line.startsWith("+") || line.startsWith("-"))
                 .forEach(line -> crc.update((line + "\n").getBytes(StandardCharsets.UTF_8)));
-        return String.format("%08x", crc.getValue());
+        return String.format(Locale.ROOT, "%08x", crc.getValue());
     }
 
     private static String field(String name, Map<String, String> header, String field) throws PatchException {

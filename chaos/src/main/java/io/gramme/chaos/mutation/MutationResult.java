@@ -1,6 +1,7 @@
 package io.gramme.chaos.mutation;
 
 import java.util.List;
+import java.util.Locale;
 
 /**
  * The result of one mutation: a line of the results file.
@@ -51,7 +52,7 @@ record MutationResult(
 
     /** The CPU time in seconds, with one decimal. */
     String cpuSeconds() {
-        return String.format("%.1f", lastRun.cpuMillis() / 1_000.0);
+        return String.format(Locale.ROOT, "%.1f", lastRun.cpuMillis() / 1_000.0);
     }
 
     String toLine() {

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -127,7 +128,7 @@ final class ScenarioFixture {
 
     void check(boolean condition, String expectation, Object... arguments) {
         if (!condition) {
-            throw new ExpectationFailure(String.format(expectation, arguments));
+            throw new ExpectationFailure(String.format(Locale.ROOT, expectation, arguments));
         }
     }
 

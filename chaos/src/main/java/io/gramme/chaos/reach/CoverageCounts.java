@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -81,7 +82,7 @@ public final class CoverageCounts {
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
         for (CoverageEvent event : CoverageEvent.values()) {
-            lines.add(String.format("%10d  %s", countOf(event), event.text()));
+            lines.add(String.format(Locale.ROOT, "%10d  %s", countOf(event), event.text()));
         }
         return lines;
     }

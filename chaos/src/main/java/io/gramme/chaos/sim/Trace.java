@@ -1,5 +1,6 @@
 package io.gramme.chaos.sim;
 
+import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -52,13 +53,13 @@ public final class Trace {
 
     /** The hash as 16 hex digits. */
     public String hashText() {
-        return String.format("%016x", hash);
+        return String.format(Locale.ROOT, "%016x", hash);
     }
 
     private void emit(String text) {
         Consumer<String> current = sink;
         if (current != null) {
-            current.accept(String.format("%d %.6f %s", lineCount++, nowNanos / 1e9, text));
+            current.accept(String.format(Locale.ROOT, "%d %.6f %s", lineCount++, nowNanos / 1e9, text));
         }
     }
 

@@ -2,6 +2,7 @@ package io.gramme.chaos.swarm;
 
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
+import java.util.Locale;
 
 /**
  * One operation or fault in a plan.
@@ -25,6 +26,6 @@ public record Step(int number, long atNanos, Action action, int machine, long se
 
     @Override
     public String toString() {
-        return String.format("#%d at %.4f s: %s n%d", number, atNanos / 1e9, action, machine + 1);
+        return String.format(Locale.ROOT, "#%d at %.4f s: %s n%d", number, atNanos / 1e9, action, machine + 1);
     }
 }

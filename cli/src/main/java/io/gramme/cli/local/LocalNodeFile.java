@@ -35,10 +35,10 @@ final class LocalNodeFile {
                 seeds.stream().map(seed -> '"' + seed.address(2) + '"').toList();
         Files.createDirectories(node.directory());
         Files.writeString(node.configFile(), """
-                cluster: {name: local, seeds: [%s], bootstrapExpect: %d}
+                cluster: {name: local, seeds: [%s], bootstrapExpect: %s}
                 node: {name: %s, %szone: a, dataDir: %s, shards: 1}
                 listen: {data: "%s", admin: "%s", peer: "%s"}
-                replication: {n: %d}
+                replication: {n: %s}
                 %s""".formatted(
                         String.join(", ", addresses),
                         seeds.size(),

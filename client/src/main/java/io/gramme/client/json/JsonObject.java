@@ -1,5 +1,6 @@
 package io.gramme.client.json;
 
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a JSON object for a request, member by member. Not thread-safe. */
@@ -48,7 +49,7 @@ public final class JsonObject {
             char c = unescaped.charAt(i);
             // An unpaired surrogate would become a question mark in UTF-8, and so collide with another name.
             if (c < ' ' || Character.isSurrogate(c)) {
-                text.append(String.format("\\u%04x", (int) c));
+                text.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
             } else {
                 text.append(c == '"' || c == '\\' ? "\\" : "").append(c);
             }

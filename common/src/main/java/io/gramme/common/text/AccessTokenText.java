@@ -1,5 +1,6 @@
 package io.gramme.common.text;
 
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Reads an access token as it arrives from files, variables and the clipboard. */
@@ -22,7 +23,7 @@ public final class AccessTokenText {
             if (c < ' ' || c > '~' || (c == ' ' && !allowSpaces)) {
                 throw new IllegalArgumentException(
                         "invalid access token: it must consist of visible ASCII characters without spaces, but"
-                                + " character %d is U+%04X".formatted(i + 1, (int) c));
+                                + String.format(Locale.ROOT, " character %d is U+%04X", i + 1, (int) c));
             }
         }
         return token;

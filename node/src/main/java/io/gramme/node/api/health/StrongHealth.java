@@ -11,6 +11,7 @@ import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
@@ -148,8 +149,8 @@ final class StrongHealth {
         List<Member> missing = members(isNonVotingOwner);
         boolean exact = missing.stream().noneMatch(member -> liveness.isUp(member.index()));
         String missingText = missing.stream().map(this::describeState).collect(Collectors.joining(", "));
-        String text = view.selfName() + " reports that " + format.formatted((exact ? "" : "up to ") + partitions.length)
-                + ": " + missingText;
+        String text = view.selfName() + " reports that "
+                + String.format(Locale.ROOT, format, (exact ? "" : "up to ") + partitions.length) + ": " + missingText;
         return new HealthReason(view.selfName(), code, text, remedy(missing));
     }
 

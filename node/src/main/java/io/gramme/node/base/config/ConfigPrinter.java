@@ -2,6 +2,7 @@ package io.gramme.node.base.config;
 
 import io.gramme.node.base.config.ConfigResult.EffectiveSetting;
 import java.util.List;
+import java.util.Locale;
 
 /** Prints a configuration as YAML that loads as the same configuration, except for secrets and access tokens. */
 public final class ConfigPrinter {
@@ -24,7 +25,7 @@ public final class ConfigPrinter {
             String line = setting.key().equals(Schema.TOKENS)
                     ? "  # " + setting.key().substring(dot + 1) + ": " + setting.text()
                     : "  " + setting.key().substring(dot + 1) + ": " + quoted(setting.text());
-            out.append(withOrigin ? String.format("%-52s # %s", line, setting.origin()) : line)
+            out.append(withOrigin ? String.format(Locale.ROOT, "%-52s # %s", line, setting.origin()) : line)
                     .append('\n');
         }
         return out.toString();

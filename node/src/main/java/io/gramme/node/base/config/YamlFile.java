@@ -4,6 +4,7 @@ import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -61,7 +62,8 @@ final class YamlFile {
         for (int i = 0; i < lines.size(); i++) {
             Matcher hidden = INVISIBLE_CHARACTER.matcher(lines.get(i));
             if (hidden.find() && !lines.get(i).strip().startsWith("#")) {
-                String code = "U+%04X".formatted((int) hidden.group().charAt(0));
+                String code = String.format(
+                        Locale.ROOT, "U+%04X", (int) hidden.group().charAt(0));
                 errors.add(new ConfigError(
                         name + ":" + (i + 1),
                         "",

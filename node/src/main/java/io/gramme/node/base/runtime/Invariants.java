@@ -1,5 +1,6 @@
 package io.gramme.node.base.runtime;
 
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Assertions that are always enabled. A broken invariant stops the node, so stored data must never break one. */
@@ -9,7 +10,7 @@ public final class Invariants {
     /** @throws BrokenInvariant with the formatted message when the condition is false */
     public static void check(boolean condition, String message, Object... values) {
         if (!condition) {
-            throw new BrokenInvariant(String.format(message, values));
+            throw new BrokenInvariant(String.format(Locale.ROOT, message, values));
         }
     }
 

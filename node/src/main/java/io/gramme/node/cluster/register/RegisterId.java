@@ -1,6 +1,7 @@
 package io.gramme.node.cluster.register;
 
 import java.util.Comparator;
+import java.util.Locale;
 
 /**
  * Identifies the write-once register that decides ring version ({@code term}, {@code epoch}) of a cluster. Ids are
@@ -36,6 +37,6 @@ public record RegisterId(long clusterHigh, long clusterLow, long term, long epoc
 
     @Override
     public String toString() {
-        return String.format("%016x%016x/%d/%d", clusterHigh, clusterLow, term, epoch);
+        return String.format(Locale.ROOT, "%016x%016x/%d/%d", clusterHigh, clusterLow, term, epoch);
     }
 }

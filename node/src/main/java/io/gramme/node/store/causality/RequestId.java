@@ -1,5 +1,7 @@
 package io.gramme.node.store.causality;
 
+import java.util.Locale;
+
 /** The client's identifier for one write, which stays the same across retries: 128 bits, compared unsigned. */
 public record RequestId(long high, long low) implements Comparable<RequestId> {
     @Override
@@ -11,6 +13,6 @@ public record RequestId(long high, long low) implements Comparable<RequestId> {
     /** 32 hexadecimal digits. */
     @Override
     public String toString() {
-        return String.format("%016x%016x", high, low);
+        return String.format(Locale.ROOT, "%016x%016x", high, low);
     }
 }

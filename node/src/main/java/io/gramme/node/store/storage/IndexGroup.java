@@ -4,6 +4,7 @@ import io.gramme.node.base.runtime.Invariants;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -380,7 +381,7 @@ public final class IndexGroup implements AutoCloseable {
     }
 
     private String nextName() {
-        return String.format("%08d", nextRunNumber++);
+        return String.format(Locale.ROOT, "%08d", nextRunNumber++);
     }
 
     private static long numberOf(String name) {

@@ -30,6 +30,7 @@ import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +94,7 @@ public final class ExplainRoutes implements AdminRoutes {
         Json.putBytes(json, "bucket", key.bucket());
         Json.putKeyAndKind(json, key);
         json.put("partition", explanation.partition());
-        json.put("hash", String.format("%016x", key.hash()));
+        json.put("hash", String.format(Locale.ROOT, "%016x", key.hash()));
         json.put("epoch", HttpExchange.formatEpoch(explanation.epoch()));
         json.put("agreement", agreement(explanation));
         ArrayNode replicas = json.putArray("replicas");
@@ -175,7 +176,7 @@ public final class ExplainRoutes implements AdminRoutes {
 
     private ObjectNode copyJson(Copy copy) {
         ObjectNode json = Json.object();
-        json.put("versionHash", String.format("%016x", copy.versionHash()));
+        json.put("versionHash", String.format(Locale.ROOT, "%016x", copy.versionHash()));
         json.put("bytes", copy.bytes());
         json.put("durable", copy.durable());
         KeyReplicaState.Strong strong = copy.strong();

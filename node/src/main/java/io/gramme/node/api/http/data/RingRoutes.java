@@ -23,6 +23,7 @@ import io.gramme.ring.Region;
 import io.gramme.ring.ReplicaSet;
 import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpHeaders;
+import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -243,7 +244,7 @@ public final class RingRoutes {
             json.put("strong", true);
         }
         json.put("partition", partition);
-        json.put("hash", String.format("%016x", key.hash()));
+        json.put("hash", String.format(Locale.ROOT, "%016x", key.hash()));
         json.set("owners", names(view, ring.current(partition).toArray()));
         if (!ring.target(partition).isEmpty()) {
             json.set("targets", names(view, ring.target(partition).toArray()));

@@ -3,6 +3,7 @@ package io.gramme.node.base.traces.zipkin;
 import io.gramme.node.base.traces.Span;
 import io.gramme.node.base.traces.TraceContext;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** Encodes spans for {@code POST /api/v2/spans}: times in microseconds, and all attributes as strings. */
@@ -65,7 +66,7 @@ final class ZipkinJson {
             if (c == '"' || c == '\\') {
                 out.append('\\').append(c);
             } else if (c < ' ' || Character.isSurrogate(c)) {
-                out.append("\\u").append(String.format("%04x", (int) c));
+                out.append("\\u").append(String.format(Locale.ROOT, "%04x", (int) c));
             } else {
                 out.append(c);
             }
