@@ -162,7 +162,7 @@ public final class ShardRepair implements Scrubber.Listener {
         ports.metrics().recordRestored(lossless);
         if (!lossless) {
             alarm.accept("a damaged record of partition " + partition
-                    + " was replaced with the other owners' copy; versions that only this node had are lost");
+                    + " has no intact copy on the remaining owners; the versions that they lack are lost");
         }
     }
 }
