@@ -188,7 +188,7 @@ record SimOptions(
         String source = planFile == null
                 ? "scenario " + scenario + ", " + operations + " operations a seed"
                 : "plan " + planFile;
-        return source + withoutOption();
+        return source + withoutOption() + (revertedFixes().isEmpty() ? "" : ", reverted " + revertedFixes());
     }
 
     /** The command that repeats one seed of this run with its trace. */
@@ -196,7 +196,13 @@ record SimOptions(
         String source = planFile == null
                 ? "--scenario " + scenario + " --operations " + operations
                 : "--plan " + quoted(planFile);
-        return "./chaos/run sim " + source + withoutOption() + " --" + unit() + " " + seed + " --trace";
+        String command = revertedFixes().isEmpty() ? "sim" : "reverted " + revertedFixes();
+        return "./chaos/run " + command + " " + source + withoutOption() + " --" + unit() + " " + seed + " --trace";
+    }
+
+    /** The mutations that {@code chaos/reverted} has applied to this process. */
+    private static String revertedFixes() {
+        return System.getProperty("gramme.reverted", "");
     }
 
     private static String quoted(String shellWord) {

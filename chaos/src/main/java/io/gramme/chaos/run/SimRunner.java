@@ -73,10 +73,12 @@ final class SimRunner {
             } else {
                 runInParallel(firstSeed, results);
             }
-            String summary = summary(firstSeed);
-            results.writeLine(summary);
-            out.println(summary);
-            checkCoverage();
+            if (seedCount > 0) {
+                String summary = summary(firstSeed);
+                results.writeLine(summary);
+                out.println(summary);
+                checkCoverage();
+            }
         }
         Duration cpuPerSeed = seedCount == 0
                 ? Duration.ZERO

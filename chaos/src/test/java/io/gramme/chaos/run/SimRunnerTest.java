@@ -2,6 +2,7 @@ package io.gramme.chaos.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.chaos.sim.Trace;
 import io.gramme.chaos.sim.Verdict;
@@ -66,6 +67,32 @@ class SimRunnerTest {
                 .isEqualTo(2);
 
         assertThat(output()).contains("cannot use the result file " + results);
+    }
+
+    @Test
+    void resumingACompleteBatchChangesNothing() throws Exception {
+        Path results = directory.resolve("results.txt");
+        run("--seeds", "1..2", "--results", results.toString());
+        String complete = Files.readString(results);
+
+        run("--seeds", "1..2", "--results", results.toString(), "--resume");
+
+        assertThat(results).hasContent(complete);
+    }
+
+    @Test
+    void refusesToResumeTheResultsOfRevertedFixes() throws Exception {
+        String[] arguments = {
+            "--seed", "1", "--results", directory.resolve("results.txt").toString(), "--resume"
+        };
+        System.setProperty("gramme.reverted", "all");
+        try {
+            run(arguments);
+        } finally {
+            System.clearProperty("gramme.reverted");
+        }
+
+        assertThatThrownBy(() -> run(arguments)).hasMessageContaining("does not begin with");
     }
 
     @Test
