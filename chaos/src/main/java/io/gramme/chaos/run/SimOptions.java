@@ -138,6 +138,11 @@ record SimOptions(
                 given.put(option, arguments.get(++i));
             }
         }
+        for (String single : List.of("--seed", "--schedule")) {
+            if (given.containsKey(single) && given.containsKey(single + "s")) {
+                throw new UsageException("give either " + single + " or " + single + "s");
+            }
+        }
         return given;
     }
 

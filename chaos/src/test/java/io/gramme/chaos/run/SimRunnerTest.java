@@ -43,6 +43,14 @@ class SimRunnerTest {
     }
 
     @Test
+    void refusesOptionsThatWouldOverrideEachOther() {
+        assertThatThrownBy(() -> SimOptions.parse(List.of("--seeds", "1..2", "--seed", "7"), "fixed"))
+                .hasMessage("give either --seed or --seeds");
+        assertThatThrownBy(() -> SimOptions.parse(List.of("--plan", "a", "--schedules", "9", "--schedule", "3"), ""))
+                .hasMessage("give either --schedule or --schedules");
+    }
+
+    @Test
     void quotesThePlanInTheCommandThatRepeatsARun() throws Exception {
         SimOptions options = SimOptions.parse(List.of("--plan", "today's plans/a.plan"), "fixed");
 
