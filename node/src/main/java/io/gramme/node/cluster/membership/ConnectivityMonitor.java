@@ -65,7 +65,10 @@ final class ConnectivityMonitor {
                 problems.addAll(detector.problemsOf(member.id(), nowMillis));
                 members.apply(member.id()).ifPresent(state -> problems.addAll(PeerProblem.of(state.link())));
             }
-            report(member.name(), view.selfName(), problemsOf(member.id()), problems);
+            // The members ignore a removed node's packets, which is no fault of the network.
+            if (!ring.members().hasDeparted(view.self())) {
+                report(member.name(), view.selfName(), problemsOf(member.id()), problems);
+            }
             latest.put(member.id(), problems);
         }
         changed |= !latest.equals(problemsByPeer);

@@ -25,7 +25,7 @@ final class JoinNotices {
             }
             reportRegion(events, ring, profile.region());
         } else if (members.hasDeparted(self)) {
-            events.report("this node was removed from the ring; to use its machine again, empty its data directory");
+            reportRemoval(events);
         } else if (members.byName(name).isPresent()) {
             events.reportAlarm("the ring has a node " + name + " with another identity, so this node is named "
                     + displayName
@@ -43,6 +43,10 @@ final class JoinNotices {
         } else {
             events.report("this node has not joined the ring; to add it, run gramme plan join " + name);
         }
+    }
+
+    static void reportRemoval(ClusterEvents events) {
+        events.report("this node was removed from the ring; to use its machine again, empty its data directory");
     }
 
     /** A name that the ring lacks is expected after a region was renamed. The name of another region is a mistake. */

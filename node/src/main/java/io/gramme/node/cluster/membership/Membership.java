@@ -175,6 +175,9 @@ public final class Membership {
 
     /** Applies a newer ring. */
     public void onRing(KnownRing newer) {
+        if (knownRing != null && !isRemovedFrom(knownRing.ring()) && isRemovedFrom(newer.ring())) {
+            JoinNotices.reportRemoval(parts.events());
+        }
         knownRing = newer;
         peers.setRing(newer.ring());
         parts.publisher().setRing(newer.ring());
@@ -185,6 +188,10 @@ public final class Membership {
                 publishMeta();
             }
         }
+    }
+
+    private boolean isRemovedFrom(Ring ring) {
+        return ring.members().hasDeparted(self());
     }
 
     /** Call before proposing a ring, because a proposer must announce its rings without delay. */

@@ -56,6 +56,24 @@ class RingChangeSimTest {
     }
 
     @Test
+    void aNodeThatIsRemovedWhileItRunsReportsThatLast() throws Exception {
+        SimCluster cluster = new SimCluster(83);
+        List<Process> three = RingChangeFixture.startThreeNodes(cluster);
+        Process fourth = RingChangeFixture.startJoiningNode(cluster, 4);
+        RingChangeFixture.commit(cluster, three.get(0), RingChangeFixture.joinPlan(fourth));
+        RingChangeFixture.awaitBalanced(cluster, List.of(three.get(0), three.get(1), three.get(2), fourth));
+
+        RingChangeFixture.commit(cluster, three.get(0), PlanRequest.of(new Edit.Leave(3)));
+        RingChangeFixture.awaitBalanced(cluster, three);
+        cluster.run(Duration.ofSeconds(90));
+
+        // Until it receives the ring, the node cannot tell its removal from a network problem.
+        assertThat(fourth.node.events().eventsAfter(0))
+                .last()
+                .matches(event -> event.text().startsWith("this node was removed from the ring"));
+    }
+
+    @Test
     void aDeadNodeIsReplaced() throws Exception {
         SimCluster cluster = new SimCluster(82);
         List<Process> nodes = RingChangeFixture.startThreeNodes(cluster);
