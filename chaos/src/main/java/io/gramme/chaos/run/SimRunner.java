@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /** Runs a scenario for each seed, prints failures with a command to reproduce them, saves their plans, and reports them by cause. */
 final class SimRunner {
     private static final int SEEDS_PER_PROGRESS_LINE = 1000;
-    /** The number of verdicts per job that may be pending behind an earlier seed. */
-    private static final int MAX_PENDING_PER_JOB = 4;
+    /** The number of verdicts per job that may be pending behind a long seed. An interrupt loses them. */
+    private static final int MAX_PENDING_PER_JOB = 32;
 
     private final Scenario scenario;
     private final SimOptions options;
