@@ -31,9 +31,7 @@ public sealed interface StrongResult
      * @param fence the highest fencing token of an accepted write, or 0
      * @param lockToken the highest token of a lease that the key's receipts still record, or 0
      */
-    record State(@Nullable Sibling version, long timestamp, long fence, long lockToken) implements StrongResult {
-        public static final State ABSENT = new State(null, 0, 0, 0);
-    }
+    record State(@Nullable Sibling version, long timestamp, long fence, long lockToken) implements StrongResult {}
 
     /**
      * A change was applied, by this attempt or an earlier one.

@@ -21,7 +21,9 @@ final class StrongRead {
     static StateRead.Read of(Key key, StrongResult.State state, boolean withLocks) {
         Sibling version = state.version();
         if (version == null) {
-            return new StateRead.Read(new Change(key, null, Change.Kind.PURGED), LastReadSummary.ABSENT);
+            CausalContext purged = CausalContext.of(VersionVector.EMPTY, List.of(), state.timestamp());
+            return new StateRead.Read(
+                    new Change(key, null, Change.Kind.PURGED), new LastReadSummary(0, purged, null, Long.MAX_VALUE));
         }
         Content content = version.content();
         boolean isLease = Leases.isLease(content);

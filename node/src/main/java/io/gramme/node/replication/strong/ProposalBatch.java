@@ -132,21 +132,22 @@ final class ProposalBatch {
 
     private StrongResult.State state() {
         long lockToken = Math.max(highestToken(baseState.receipts().list()), highestToken(receipts));
-        return version == null
-                ? StrongResult.State.ABSENT
-                : new StrongResult.State(version, timestamp, fence, lockToken);
+        return version == null ? absentState() : new StrongResult.State(version, timestamp, fence, lockToken);
     }
 
-    /** Returns a feed's result for a record that needs no change. */
+    /** Only a key that once had a record has a ballot. The timestamp of any other is merely the purge horizon. */
+    private StrongResult.State absentState() {
+        return new StrongResult.State(null, baseState.ballot().equals(StrongBallot.NONE) ? 0 : timestamp, 0, 0);
+    }
+
+    /** Returns a feed's result for a stored record that needs no change. */
     static StrongResult.State stateOf(KeyRecord record) {
         StrongState state = StrongState.of(record);
-        return record.siblings().isEmpty()
-                ? StrongResult.State.ABSENT
-                : new StrongResult.State(
-                        record.siblings().get(0),
-                        record.hlc(),
-                        state.highestFencingToken(),
-                        highestToken(state.receipts().list()));
+        return new StrongResult.State(
+                record.siblings().get(0),
+                record.hlc(),
+                state.highestFencingToken(),
+                highestToken(state.receipts().list()));
     }
 
     /**

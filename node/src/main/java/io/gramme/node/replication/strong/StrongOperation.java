@@ -144,7 +144,9 @@ final class StrongOperation implements RequestTimer.Timed {
         KeyRecord record = lookup instanceof RecordStore.Present present
                 ? present.stored().record()
                 : KeyRecord.empty(SiblingsMode.LWW);
+        // A feed needs the timestamp of a purged key, which only a prepare takes from the owners' ledgers.
         if (lookup instanceof RecordStore.ReadFailed
+                || (record.siblings().isEmpty() && proposal.command().isForFeed())
                 || dependencies
                                 .acceptor()
                                 .millisUntilExpiry(

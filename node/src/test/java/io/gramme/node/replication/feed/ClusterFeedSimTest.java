@@ -13,12 +13,14 @@ import io.gramme.node.app.StrongFixture;
 import io.gramme.node.app.StrongNode;
 import io.gramme.node.cluster.transport.AdminMessage.ScanNames;
 import io.gramme.node.cluster.transport.FeedMessage.DurableRead;
+import io.gramme.node.cluster.transport.FeedMessage.Notice;
 import io.gramme.node.cluster.transport.FeedMessage.NoticeRequest;
 import io.gramme.node.cluster.transport.StrongMessage;
 import io.gramme.node.cluster.transport.StrongMessage.Accept;
 import io.gramme.node.cluster.transport.StrongMessage.VoteCheck;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.StrongCommand;
+import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.replication.coordinator.StrongResult.Applied;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.storage.ChangeCause;
@@ -206,6 +208,25 @@ class ClusterFeedSimTest {
 
         assertThat(consumer.events).containsExactly(name + "=1", name + " PURGED");
         assertThat(fixture.nodes).allMatch(node -> node.storedRecord() == null);
+    }
+
+    /** Otherwise the feed would pass the delete's notices, and deliver it only with those of the purge. */
+    @Test
+    void theReadOfAPurgedKeyCoversItsDelete() {
+        start(StrongFixture.withThreeNodes("repair.purgeAfter", "1m"));
+        assertThat(readForFeed()).isEqualTo(LastReadSummary.ABSENT);
+        fixture.a.apply(put("1"));
+        fixture.a.apply(StrongCommand.DELETE);
+        Notice delete = new Notice(fixture.key, 1, fixture.a.record().context(), 1);
+
+        fixture.awaitPurged(fixture.a, fixture.b, fixture.c);
+
+        assertThat(readForFeed().covers(delete)).isTrue();
+    }
+
+    private LastReadSummary readForFeed() {
+        StrongResult.State state = fixture.c.begin(StrongCommand.FEED_GET).await(StrongResult.State.class);
+        return StrongRead.of(fixture.key, state, true).state();
     }
 
     @Test
