@@ -219,7 +219,8 @@ final class FaultInjector {
     /** In a crowded plan, overdraws a node's background budget, so that the second step of a fill has to wait. */
     private void delayNameIndexBuild(RunningNode node) {
         if (delaysNameIndexBuilds) {
-            node.inspector().budget().chargeCompaction(OVERDRAFT_BYTES);
+            // A charge without a grant would leave the task's floor, at which the fill goes on.
+node.inspector().budget().requestCompaction(OVERDRAFT_BYTES, () -> {});
         }
     }
 
