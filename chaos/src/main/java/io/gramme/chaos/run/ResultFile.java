@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +44,17 @@ final class ResultFile implements AutoCloseable {
         return new ResultFile(Files.newBufferedWriter(file, StandardOpenOption.APPEND));
     }
 
-    private static String header(SimOptions options) {
-        return options.description() + "\nseed verdict trace events virtual-ms problems\n";
+    private static String header(SimOptions options) throws IOException {
+        return title(options) + "\nseed verdict trace events virtual-ms problems\n";
+    }
+
+    /** Includes a hash of the plan, because a later failure may replace its file. */
+    private static String title(SimOptions options) throws IOException {
+        String plan = options.planFile();
+        return options.description()
+                + (plan == null
+                        ? ""
+                        : ", hash " + Integer.toHexString(Arrays.hashCode(Files.readAllBytes(Path.of(plan)))));
     }
 
     /**
@@ -64,8 +74,8 @@ final class ResultFile implements AutoCloseable {
             truncate(file, 0);
             return options.firstSeed();
         }
-        if (!text.lines().findFirst().orElseThrow().equals(options.description())) {
-            throw new SimOptions.UsageException(file + " does not begin with '" + options.description() + "'");
+        if (!text.lines().findFirst().orElseThrow().equals(title(options))) {
+            throw new SimOptions.UsageException(file + " does not begin with '" + title(options) + "'");
         }
         int completeBytes = bytes.length;
         while (completeBytes > 0 && bytes[completeBytes - 1] != '\n') {

@@ -220,7 +220,7 @@ final class FaultInjector {
     private void delayNameIndexBuild(RunningNode node) {
         if (delaysNameIndexBuilds) {
             // A charge without a grant would leave the task's floor, at which the fill goes on.
-node.inspector().budget().requestCompaction(OVERDRAFT_BYTES, () -> {});
+            node.inspector().budget().requestCompaction(OVERDRAFT_BYTES, () -> {});
         }
     }
 

@@ -104,6 +104,17 @@ class SimRunnerTest {
     }
 
     @Test
+    void refusesToResumeTheResultsOfAReplacedPlan() throws Exception {
+        Path plan = Files.writeString(directory.resolve("a.plan"), "first");
+        String results = directory.resolve("results.txt").toString();
+        String[] arguments = {"--plan", plan.toString(), "--schedule", "3", "--results", results, "--resume"};
+        run(arguments);
+        Files.writeString(plan, "second");
+
+        assertThatThrownBy(() -> run(arguments)).hasMessageContaining("does not begin with");
+    }
+
+    @Test
     void resumesAFileThatWasCutAtAnyByte() throws Exception {
         Path results = directory.resolve("results.txt");
         String[] arguments = {"--seeds", "1..2", "--results", results.toString(), "--resume"};
