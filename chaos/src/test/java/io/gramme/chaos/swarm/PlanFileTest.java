@@ -38,20 +38,14 @@ class PlanFileTest {
     }
 
     @Test
-    void refusesAFileThatEndsWithinALine() throws IOException {
+    void refusesAnIncompleteOrUnknownLine() throws IOException {
         Path file = directory.resolve("a.plan");
         PlanFile.write(file, SwarmPlan.generate(3, 20), "");
-        Files.writeString(file, Files.readString(file) + "step 900 0 READ 0 12");
+        String valid = Files.readString(file);
 
+        Files.writeString(file, valid + "step 900 0 READ 0 12");
         assertThatIOException().isThrownBy(() -> PlanFile.read(file)).withMessageContaining("truncated");
-    }
-
-    @Test
-    void refusesALineThatItDoesNotKnow() throws IOException {
-        Path file = directory.resolve("a.plan");
-        PlanFile.write(file, SwarmPlan.generate(3, 20), "");
-        Files.writeString(file, Files.readString(file) + "stpe 900 0 READ 0 7\n");
-
+        Files.writeString(file, valid + "stpe 900 0 READ 0 7\n");
         assertThatIOException().isThrownBy(() -> PlanFile.read(file)).withMessageContaining("stpe 900");
     }
 
