@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -16,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs each plan that has ever failed, under the schedule that failed. {@code ./chaos/run corpus} runs more.
  */
 @Tag("full")
+@Execution(ExecutionMode.CONCURRENT)
 class CorpusSimTest {
     private static final SwarmScenario SWARM = new SwarmScenario();
 
