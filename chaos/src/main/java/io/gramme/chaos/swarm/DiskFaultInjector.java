@@ -230,6 +230,19 @@ final class DiskFaultInjector {
                     disk.truncate(SegmentFile.path(segment), 0);
                 }
             }
+        } catch (IOException e) {
+            throw new IllegalStateException("cannot write to a simulated disk", e);
+        }
+        cluster.machine(machine).insertDisk(disk.crashImage(Crash.everything()));
+        deleteIndex(machine);
+        damaged.set(machine);
+        faults.start(machine);
+    }
+
+    /** Deletes the index of a stopped machine, which must then rebuild it and fill in the names again. */
+    void deleteIndex(int machine) {
+        SimFiles disk = cluster.machine(machine).disk().crashImage(Crash.everything());
+        try {
             for (String path : corruptibleFiles(disk)) {
                 if (path.startsWith("index/")) {
                     disk.delete(path);
@@ -239,8 +252,6 @@ final class DiskFaultInjector {
             throw new IllegalStateException("cannot write to a simulated disk", e);
         }
         cluster.machine(machine).insertDisk(disk.crashImage(Crash.everything()));
-        damaged.set(machine);
-        faults.start(machine);
     }
 
     /** Flips one bit in a live value of a running node. Returns {@code false} if none was found. */

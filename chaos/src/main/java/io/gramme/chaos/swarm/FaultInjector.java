@@ -24,8 +24,8 @@ import java.util.TreeMap;
 
 /** Injects the faults of a plan, and heals them afterwards. */
 final class FaultInjector {
-    /** Two seconds of a crowded plan's background budget, of which compaction is charged an eighth. */
-    private static final long OVERDRAFT_BYTES = 2 * 8 * PlanGenerator.CROWDED_THROTTLE;
+    /** Ten seconds of a crowded plan's background budget, of which compaction is charged an eighth. */
+    private static final long OVERDRAFT_BYTES = 10 * 8 * PlanGenerator.CROWDED_THROTTLE;
 
     private static final int MAX_EXIT_NANOS = 2_000_000_000;
 
@@ -43,7 +43,7 @@ final class FaultInjector {
     private final BitSet switchedOff = new BitSet();
     private final Map<Integer, String> startFailures = new TreeMap<>();
     private boolean healed;
-    private boolean delaysNameIndexBuilds;
+    private boolean crowded;
     private long capacityBytes = Long.MAX_VALUE;
 
     FaultInjector(Cluster cluster, SwarmPlan plan, CoverageCollector coverage) {
@@ -52,7 +52,7 @@ final class FaultInjector {
         this.network = cluster.simulation().network();
         this.maxDelay = plan.maxDelay();
 
-        this.delaysNameIndexBuilds = plan.keyMix() == SwarmPlan.KeyMix.CROWDED;
+        this.crowded = plan.keyMix() == SwarmPlan.KeyMix.CROWDED;
         this.disks = new DiskFaultInjector(cluster, this, plan.hasStrongKeys(), coverage);
         this.regionLinks = new RegionLinks(cluster);
         this.lastDisruptedNanos = new long[cluster.machines().size()];
@@ -138,7 +138,7 @@ final class FaultInjector {
                 }
             }
             case CLEAN_STOP -> stop(step.machine(), random);
-            case START -> start(step.machine());
+            case START -> restart(step.machine(), random);
             case PAUSE -> pause(step.machine());
             case RESUME -> resume(step.machine());
             case CLOCK_DRIFT -> machine.clock().drift(random.nextInt(2_000) - 1_000L);
@@ -177,6 +177,14 @@ final class FaultInjector {
         if (cluster.machine(index).isRunning() && cluster.node(index) == node) {
             cluster.machine(index).endProcess();
         }
+    }
+
+    /** A finished fill survives a restart, so half of the starts in a crowded plan are without the index. */
+    private void restart(int index, Randomness random) {
+        if (crowded && !cluster.machine(index).isRunning() && random.nextInt(2) == 0) {
+            disks.deleteIndex(index);
+        }
+        start(index);
     }
 
     /** Starts a stopped machine and records any failure. */
@@ -218,7 +226,7 @@ final class FaultInjector {
 
     /** In a crowded plan, overdraws a node's background budget, so that the second step of a fill has to wait. */
     private void delayNameIndexBuild(RunningNode node) {
-        if (delaysNameIndexBuilds) {
+        if (crowded) {
             // A charge without a grant would leave the task's floor, at which the fill goes on.
             node.inspector().budget().requestCompaction(OVERDRAFT_BYTES, () -> {});
         }
@@ -366,7 +374,7 @@ final class FaultInjector {
     /** Ends all faults and upgrades every machine to the newest release. The {@code deadMachine} one stays dead. */
     void heal(int deadMachine) {
         healed = true;
-        delaysNameIndexBuilds = false;
+        crowded = false;
         network.heal();
         network.keyFaults().heal();
         if (deadMachine >= 0) {

@@ -144,7 +144,7 @@ final class PlanGenerator {
         return shape.withLevel(fromFirstRelease ? 1 : FeatureLevel.NEWEST - 1 - upgradeRandom.nextInt(2));
     }
 
-    /** Half of the seeds use collections. One in ten is also crowded, and so is every other upgrade from level 1. */
+    /** Half of the seeds use collections. Three in ten of those are also crowded, and all that upgrade from level 1. */
     private SwarmPlan.KeyMix addCollections(ClusterShape shape) {
         Randomness collectionRandom = random.fork("collections");
         int choice = collectionRandom.nextInt(20);
@@ -166,7 +166,7 @@ final class PlanGenerator {
                     Action.CONSUME_QUEUE,
                     collectionRandom.nextInt(machines));
         }
-        if (faultFree || workload == Bias.STRONG || layout != null || (choice >= 2 && shape.featureLevel() > 1)) {
+        if (faultFree || workload == Bias.STRONG || layout != null || (choice >= 3 && shape.featureLevel() > 1)) {
             return SwarmPlan.KeyMix.COLLECTIONS;
         }
         for (int i = 0; i < CROWDED_RESTARTS; i++) {
@@ -192,9 +192,13 @@ final class PlanGenerator {
         }
     }
 
-    /** In a third of the crowded plans, the fill's names are flushed at once, so that a restart resumes it. */
+    /**
+     * Few partitions let a list need several pages for each. In a third of the crowded plans, the fill's names are
+     * flushed at once, so that a restart resumes it.
+     */
     private ClusterShape crowdedShape(ClusterShape shape) {
-        ClusterShape throttled = shape.with("repair.throttle", (CROWDED_THROTTLE >> 10) + "KiB/s");
+        ClusterShape throttled = shape.with("repair.throttle", (CROWDED_THROTTLE >> 10) + "KiB/s")
+                .with("replication.partitions", "8");
         return random.fork("flushes").nextInt(3) == 0 ? throttled.withStore(shape.segmentBytes(), 4 << 10) : throttled;
     }
 
