@@ -69,7 +69,7 @@ class FrozenCodesTest {
             quota-exceeded, bucket-closed, bucket-dropped
             not_enough_replicas, quorum_failed, timeout, primaries_unavailable, stale
             ok, not_found, conflict, quorum_failed, timed_out, overloaded, refused
-            outbid 0, no majority 1, not ready 2, disk full 3, overloaded 4, timed out 5
+            outbid 0, no majority 1, not ready 2, disk full 3, overloaded 4, timed out 5, bucket full 6
             owner, target, fallback
             owner_silent, owner_differs, owner_not_now, member_silent, hints_kept, data_unpushed
             on, optional, off

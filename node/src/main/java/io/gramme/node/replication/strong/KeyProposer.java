@@ -7,6 +7,7 @@ import io.gramme.node.cluster.transport.StrongMessage.Accept;
 import io.gramme.node.cluster.transport.StrongMessage.Prepare;
 import io.gramme.node.cluster.transport.StrongMessage.Promise;
 import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.StrongCommand;
 import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.strong.ProposalOutcome.Cause;
@@ -220,6 +221,7 @@ final class KeyProposer {
         }
         long nowNanos = dependencies.shard().nowNanos();
         List<Queued> deferred = new ArrayList<>();
+        List<Queued> withoutRoom = new ArrayList<>();
         batched = new ArrayList<>(Math.min(MAX_BATCH, queue.size()));
         while (batched.size() < dependencies.shard().scaled(MAX_BATCH) && !queue.isEmpty()) {
             Queued entry = queue.remove();
@@ -227,6 +229,8 @@ final class KeyProposer {
                     || entry.job.deadline().hasPassed()
                     || (!clocksCompared && entry.proposal.command().ttlMillis() > 0)) {
                 deferred.add(entry);
+            } else if (hasNoRoomForRefusal(entry.proposal, baseRecord)) {
+                withoutRoom.add(entry);
             } else {
                 batched.add(entry);
             }
@@ -250,6 +254,18 @@ final class KeyProposer {
             confirm(route, baseRecord, batch);
         }
         deferred.forEach(entry -> entry.onOutcome.accept(new Undecided(Cause.NOT_READY, false)));
+        withoutRoom.forEach(entry -> entry.onOutcome.accept(new Undecided(Cause.BUCKET_FULL, false)));
+    }
+
+    /** The quota would refuse the change, and the receipt of a refused repeat would need a new record. */
+    private boolean hasNoRoomForRefusal(Proposal proposal, KeyRecord baseRecord) {
+        StrongCommand.Kind kind = proposal.command().kind();
+        return proposal.repeat()
+                && baseRecord.siblings().isEmpty()
+                && (kind == StrongCommand.Kind.PUT
+                        || kind == StrongCommand.Kind.ADD
+                        || kind == StrongCommand.Kind.ACQUIRE)
+                && dependencies.shard().quotas.isFullOfTombstones(key.bucket());
     }
 
     /** Returns {@code null} if a step throws, so that the key's queue can be failed instead of waiting for ever. */

@@ -19,7 +19,9 @@ sealed interface ProposalOutcome {
         NOT_READY(2, "not ready"),
         DISK_FULL(3, "disk full"),
         OVERLOADED(4, "overloaded"),
-        TIMED_OUT(5, "timed out");
+        TIMED_OUT(5, "timed out"),
+        /** The bucket has no room for the receipt of a refusal. Quotas need feature level 7. */
+        BUCKET_FULL(6, "bucket full");
 
         private final int code;
         private final String text;

@@ -18,6 +18,7 @@ import io.gramme.node.cluster.transport.StrongMessage.Propose;
 import io.gramme.node.cluster.transport.StrongMessage.VoteCheck;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.cluster.transport.Transport.Responder;
+import io.gramme.node.replication.coordinator.BucketRefusals;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.FailedNode;
@@ -232,12 +233,14 @@ final class StrongHandler {
         Reason reason = switch (undecided.cause()) {
             case PREEMPTED, NO_MAJORITY, NOT_READY -> Reason.NO_MAJORITY;
             case DISK_FULL -> Reason.DISK_FULL;
+            case BUCKET_FULL -> Reason.QUOTA_EXCEEDED;
             case OVERLOADED -> Reason.OVERLOADED;
             case TIMED_OUT -> Reason.QUORUM_TIMEOUT;
         };
         String detail = switch (reason) {
             case DISK_FULL ->
                 "too few of the key's owners have disk space for a majority; reads and deletes may still work";
+            case QUOTA_EXCEEDED -> BucketRefusals.QUOTA_DETAIL;
             case OVERLOADED -> "the key's proposer has too many queued requests, or no memory for its value";
             case QUORUM_TIMEOUT ->
                 "a majority of the key's owners" + inHomeRegion(route) + " did not agree within "
@@ -253,8 +256,10 @@ final class StrongHandler {
                         isSelf ? "does not vote" : dependencies.owners().describeUnusable(node)));
             }
         }
-        Outcome outcome = undecided.mayBeApplied() ? Outcome.UNKNOWN : Outcome.NONE;
-        int retryMillis = reason == Reason.QUORUM_TIMEOUT ? 0 : RETRY_MILLIS;
+        // Clients take a definite refusal of the quota for a receipt, which rules out all other copies.
+        boolean lacksReceipt = reason == Reason.QUOTA_EXCEEDED;
+        Outcome outcome = undecided.mayBeApplied() || lacksReceipt ? Outcome.UNKNOWN : Outcome.NONE;
+        int retryMillis = reason == Reason.QUORUM_TIMEOUT || lacksReceipt ? 0 : RETRY_MILLIS;
         return new RequestFailure(reason, 0, 0, failed, outcome, detail, null, null, retryMillis, route.epoch());
     }
 

@@ -378,7 +378,9 @@ final class StrongOperation implements RequestTimer.Timed {
             // Even if the client has gone: only a receipt keeps the open attempt from being applied much later.
             job = job.irrevocable();
         }
-        if (undecided.cause() != Cause.PREEMPTED && undecided.cause() != Cause.OVERLOADED) {
+        if (undecided.cause() == Cause.BUCKET_FULL) {
+            giveUp();
+        } else if (undecided.cause() != Cause.PREEMPTED && undecided.cause() != Cause.OVERLOADED) {
             tryNextProposer();
         } else if (job.hops > 0 || undecided.cause() == Cause.OVERLOADED) {
             // Another proposer would only compete with one that is busy.

@@ -49,6 +49,24 @@ class BucketQuotaTest {
     }
 
     @Test
+    void refusedStrongWritesDoNotKeepABucketFull() {
+        TenantFixture tenants = withQuotas("eu:3");
+        int keys = tenants.fill(0, Kind.STRONG, 0);
+
+        List<Response> responses = IntStream.range(keys, keys + 400)
+                .mapToObj(key -> tenants.write(key % 3, Kind.STRONG, key, 1, "Idempotency-Key", "id" + key))
+                .toList();
+
+        assertOverQuota(responses.get(0));
+        // Without a receipt, another copy of the request may still succeed.
+        responses
+                .subList(397, 400)
+                .forEach(last -> StatusTableTest.assertProblem(last, 409, "quota-exceeded", "unknown"));
+        IntStream.range(0, keys).forEach(key -> tenants.delete(0, Kind.STRONG, key));
+        assertAccepted(tenants.write(0, Kind.STRONG, 0, VALUE_BYTES));
+    }
+
+    @Test
     void theRetryOfAnAppliedWriteSucceedsInAFullBucket() {
         TenantFixture tenants = withQuotas("eu:3");
         forEachKind(kind -> {

@@ -43,6 +43,15 @@ public final class Quotas {
         return replacedBytes == 0 || sizeOf(left.get()) > replacedBytes;
     }
 
+    /**
+     * Whether a full bucket's tombstones alone fill the allowance. With more of them, deleting every key would make no
+     * room.
+     */
+    public boolean isFullOfTombstones(byte[] bucket) {
+        return isFull(bucket)
+                && usage.of(bucket).tombstoneBytes() >= buckets.policy(bucket).quotaBytes() * heldFraction();
+    }
+
     @SuppressWarnings("ReferenceEquality") // rings are shared snapshots
     private boolean isFull(byte[] bucket) {
         long quotaBytes = buckets.policy(bucket).quotaBytes();
