@@ -19,6 +19,7 @@ final class CsvRows {
     private static final int MAX_CELLS = 100_000;
     private static final String ESCAPED = "0bfnrtvZ";
     private static final String UNESCAPED = "\0\b\f\n\r\t\013\032";
+    private static final String MYSQL_QUOTES_ADVICE = "pass --no-quotes, unless the export had ENCLOSED BY";
 
     /** The text at a position is not a row with this separator. */
     static final class InvalidRow extends CommandFailure {
@@ -34,6 +35,7 @@ final class CsvRows {
     private final char separator;
     private final TableOptions options;
     private final int escape;
+    private final boolean isMysql;
     private final Dialect likelyDialect;
     private final char[] buffer = new char[1 << 12];
     private final StringBuilder cell = new StringBuilder();
@@ -53,6 +55,7 @@ final class CsvRows {
         this.options = options;
         boolean hasBackslashes = options.dialect != null && options.dialect != Dialect.none;
         this.escape = options.escape != null ? options.escape : hasBackslashes ? '\\' : Integer.MIN_VALUE;
+        this.isMysql = options.dialect == Dialect.mysql;
         this.likelyDialect = likelyDialect;
     }
 
@@ -80,6 +83,7 @@ final class CsvRows {
             skipSpaces();
             if (peek() == '"' && !options.noQuotes) {
                 quoted.set(cells.size());
+                escapeAdvice = isMysql && separator == '\t' ? MYSQL_QUOTES_ADVICE : escapeAdvice;
                 readQuoted();
             } else {
                 readUnquoted();
@@ -88,6 +92,7 @@ final class CsvRows {
             if (options.dialect == null && text.indexOf('\\') >= 0) {
                 // An unquoted value has quotes, and a backslash before each of them.
                 boolean escapesQuotes = !quoted.get(cells.size()) && text.matches("(?!.*(?<!\\\\)\").*\".*");
+                escapeAdvice = text.equals("\\N") && !quoted.get(cells.size()) ? Dialect.mysql.advice() : escapeAdvice;
                 escapeAdvice = escapesQuotes || likelyDialect == Dialect.cqlsh ? Dialect.cqlsh.advice() : escapeAdvice;
             }
             cells.add(options.dialect == Dialect.cqlsh ? Dialect.unescapeCqlsh(text) : text);
@@ -152,7 +157,7 @@ final class CsvRows {
     }
 
     private void appendEscaped() throws IOException {
-        boolean escapesAnyCharacter = options.dialect == null || options.dialect == Dialect.mysql;
+        boolean escapesAnyCharacter = options.dialect == null || isMysql;
         if (peek() == END || !(escapesAnyCharacter || peek() == '"' || peek() == escape)) {
             cell.append((char) escape);
             return;
@@ -172,9 +177,19 @@ final class CsvRows {
                         : "close the quote and double each quote inside it, or pass --no-quotes to store all quotes");
     }
 
+    /** MySQL does not escape a carriage return in a value. */
     private boolean isAtEndOfCell() throws IOException {
         int c = peek();
-        return c == separator || c == '\n' || c == '\r' || c == END;
+        return c == separator || c == '\n' || c == END || (c == '\r' && (!isMysql || isLineFeedSecond()));
+    }
+
+    private boolean isLineFeedSecond() throws IOException {
+        if (position + 1 == length) {
+            buffer[0] = buffer[position];
+            position = 0;
+            length = 1 + Math.max(0, in.read(buffer, 1, buffer.length - 1));
+        }
+        return position + 1 < length && buffer[position + 1] == '\n';
     }
 
     private void skipSpaces() throws IOException {
@@ -194,7 +209,7 @@ final class CsvRows {
     private int take() throws IOException {
         int c = peek();
         position += c == END ? 0 : 1;
-        line += c == '\r' || (c == '\n' && previous != '\r') ? 1 : 0;
+        line += (c == '\r' && !isMysql) || (c == '\n' && (previous != '\r' || isMysql)) ? 1 : 0;
         previous = c;
         return c;
     }

@@ -57,7 +57,7 @@ final class TableAnalysis {
             doubt(row, row.cell(columns.lead()), List.of(columns.lead()));
         }
         if (row.escapeAdvice() != null) {
-            escapes.add(row.line(), "a backslash may be misread", row.escapeAdvice());
+            escapes.add(row.line(), "a backslash or quote may be misread", row.escapeAdvice());
         }
         row.cells().forEach(cell -> observeApostrophe(row.line(), cell));
         if (columns.all().size() > 1 && row.isPhrase()) {

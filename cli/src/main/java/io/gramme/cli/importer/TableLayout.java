@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 record TableLayout(long line, int offset, char separator, List<String> names) {
     static final Pattern LINE_BREAK = Pattern.compile("\r\n?|\n");
 
+    private static final Pattern MYSQL_LINE_BREAK = Pattern.compile("\n");
     private static final int MAX_TITLE_LINES = 100;
     private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\"?sep=([^\"\r\n])\"?[,;\t]*[\r\n]");
 
@@ -38,7 +39,7 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
                 : separatorLine.lookingAt() ? separatorLine.group(1) : preferTabs ? "\t,;|" : ",;\t|";
         int lastLine = options.headerLine == null ? MAX_TITLE_LINES : options.headerLine;
         List<TableLayout> others = new ArrayList<>();
-        Matcher lineBreak = LINE_BREAK.matcher(head);
+        Matcher lineBreak = (options.dialect == Dialect.mysql ? MYSQL_LINE_BREAK : LINE_BREAK).matcher(head);
         for (int line = 1, offset = 0; line <= lastLine; line++, offset = lineBreak.end()) {
             List<TableLayout> matches = new ArrayList<>();
             for (int i = 0; i < separators.length() && (options.headerLine == null || line == lastLine); i++) {
@@ -87,7 +88,21 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
         } else if (candidates.size() > 1 && columns > 1) {
             throw InputErrors.at(0, "the separator may be any of " + InputErrors.quote(candidates), "pass --separator");
         }
-        return candidates.get(0).charAt(0);
+        char separator = candidates.get(0).charAt(0);
+        for (TableLayout row : rows) {
+            if (row.separator != separator && row.width() > columns && row.countAlike(rows) >= most) {
+                String problem = "--columns names " + columns + " columns, but with the separator "
+                        + row.quotedSeparator() + " the lines have " + row.names.size();
+                throw InputErrors.at(0, problem, "name each column, or pass --separator");
+            }
+        }
+        return separator;
+    }
+
+    private long countAlike(List<TableLayout> rows) {
+        return rows.stream()
+                .filter(row -> row.separator == separator && row.names.size() == names.size())
+                .count();
     }
 
     /** @param rows each line, split with each separator */

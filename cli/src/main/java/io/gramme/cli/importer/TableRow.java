@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param line the line at which it starts
  * @param quoted the positions of the cells that are in quotes
- * @param escapeAdvice the remedy if a backslash may mean something else than the options assume
+ * @param escapeAdvice the remedy if a backslash or quote may mean something else than the options assume
  */
 record TableRow(
         long line,

@@ -57,6 +57,9 @@ class ImportLossTest {
             id,n¶a,D:\\bin\\¶b,`\\`x\\`, \\\\ \\t` | --dialect dsbulk | b/a  {`id`:`a`,`n`:`D:\\\\bin\\\\`}¶b/b  {`id`:`b`,`n`:`\\`x\\`, \\\\ \\\\t`}
             id,n¶a,\\`x\\`\\\\n\\\\\\\\n\\\\xa0. | --dialect cqlsh | b/a  {`id`:`a`,`n`:`\\`x\\`\\n\\\\n\u00a0.`}
             id,n¶a,x\\ty¶b,\\N | --dialect mysql | b/a  {`id`:`a`,`n`:`x\\ty`}¶b/b  {`id`:`b`,`n`:null}
+            1\tx\r\\¶y\r¶2\tp\rq | --dialect mysql --columns id,n | b/1  {`id`:1,`n`:`x\\r\\ny`}¶b/2  {`id`:2,`n`:`p\\rq`}
+            1\t`x`¶2\t`` | --dialect mysql --columns id,n --no-quotes | b/1  {`id`:1,`n`:`\\`x\\``}¶b/2  {`id`:2,`n`:`\\`\\``}
+            a,x¶b,y | --columns id --separator tab | b/a,x  {`id`:`a,x`}¶b/b,y  {`id`:`b,y`}
             id,n¶a,\\`x\\` | --dialect none | b/a  {`id`:`a`,`n`:`\\\\\\`x\\\\\\``}
             id,ok¶a,t¶b,F¶c,0 | --type ok=boolean | b/a  {`id`:`a`,`ok`:true}¶b/b  {`id`:`b`,`ok`:false}¶b/c  {`id`:`c`,`ok`:false}
             id,d¶a,9.5.71¶b,9.5.29 | --type id=text --type d=date:d.M.yy@1930 | b/a  {`id`:`a`,`d`:`1971-05-09`}¶b/b  {`id`:`b`,`d`:`2029-05-09`}
@@ -87,6 +90,8 @@ class ImportLossTest {
             x,,1¶y,z,2 | --row-numbers | 1 | has no name…next: if the file has no header, pass --columns
             x¶y,z | --row-numbers | 1 | may be a title…next: if the file has no header, pass --columns
             a b¶c d | --columns id,n | 1 | names 2 columns…--separator
+            a\tLee, A\tNY¶b\tRay, B\tLA | --columns id,n | 1 | names 2 columns…3…name each column
+            a,x¶b,y | --columns id | 1 | names 1 columns…2…name each column
             a;1,5¶b;2,5 | --columns id,n | 1 | the separator…--separator
             id,n¶a,1 | --columns id,n | 1 | line 1: …looks like a header…omit --columns
             ~# Stock, May¶a,x¶b,y~ | --columns id,n | 1 | line 1: …--skip-line 1
@@ -140,6 +145,8 @@ class ImportLossTest {
             ,id¶2019,a¶2020,b | ~~ | 1 | column 1, which has no name
             ,id¶1,a¶3,b | ~~ | 1 | column 1, which has no name
             ,id¶1,a¶2,b | ~~ | 0 | only counts the rows
+            1\t`x`¶2\ty | --dialect mysql --columns id,n | 0 | ! line 1: …quote…1 rows…--no-quotes
+            1\tx¶2\t\\N | --columns id,n | 0 | ! line 2: …--dialect mysql
             id,2,1¶a,x,y | --skip-column 1 | 2 | --skip-column 1 may mean…--skip-column /1…--skip-column /id
             id,2,1¶a,x,y | --rename 1=k --key-field k | 0 | ! --rename 1 means the column at that position…/1
             id,d¶a,9.5.71 | --type d=date:d.M.yy | 0 | ! …2000 to 2099…--type d=date:d.M.yy@
@@ -183,6 +190,14 @@ class ImportLossTest {
     @Test
     void warnsIfTheEscapeOptionLeavesTheInnerEscapesOfCqlsh() throws IOException {
         assertMessage("id,n\r¶a,x\\\\ny\r¶", "--escape '\\'", 0, "! line 2: …--dialect cqlsh");
+    }
+
+    @Test
+    void findsTheLineEndsOfMysqlAcrossBuffers() throws IOException {
+        String rows = "1\tx\ryz\t\\N\r\n".repeat(5_000);
+        Result result = dryRun(rows.getBytes(UTF_8), "--dialect mysql --columns a,b,c --row-numbers");
+        assertThat(result.err()).contains("5000 of 5000 records");
+        assertThat(result.out()).contains(expand("`b`:`x\\ryz`,`c`:null"));
     }
 
     @Test
