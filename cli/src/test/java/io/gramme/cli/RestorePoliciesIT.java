@@ -80,6 +80,34 @@ class RestorePoliciesIT {
         assertThat(changes()).singleElement().matches(request -> request.line().startsWith("POST /v1/batch"));
     }
 
+    /** Makes the bucket hold a key that is not in the backup, and that sorts behind the saved one. */
+    private void addNewerKey() {
+        on("GET /v1/kv/b", 200, "{'keys':[{'key':'z','etag':'e','context':'c','siblings':[{'text':'new'}]}]}");
+    }
+
+    @Test
+    void deletesMakeRoomBeforeAnyPut() {
+        addNewerKey();
+
+        Result result = restore("b --in-place --no-undo");
+
+        assertThat(result.code()).as("%s", result).isZero();
+        assertThat(changes()).hasSize(2);
+        assertThat(changes().get(0).body()).contains("\"op\":\"delete\"").doesNotContain("\"op\":\"put\"");
+    }
+
+    @Test
+    void deletesNoKeyOfAProtectedBucket() {
+        addNewerKey();
+        on("GET /v1/buckets/b", 200, "{'protected':true}");
+
+        Result result = restore("b --in-place --no-undo");
+
+        assertThat(result.code()).as("%s", result).isEqualTo(ExitCodes.BUCKET_REFUSED);
+        assertThat(result.err()).contains("would delete 1 keys", "gramme bucket set b protected=false");
+        assertThat(changes()).isEmpty();
+    }
+
     @Test
     void aFullBucketStopsTheRestoreInsteadOfCausingConflicts() {
         on("POST /v1/batch", 200, "{'results':[{'status':409,'problem':{'type':'x/quota-exceeded','detail':'full'}}]}");
@@ -87,6 +115,6 @@ class RestorePoliciesIT {
         Result result = restore("b --in-place --no-undo");
 
         assertThat(result.code()).as("%s", result).isEqualTo(ExitCodes.BUCKET_REFUSED);
-        assertThat(result.err()).contains("quota-exceeded").doesNotContain("conflict");
+        assertThat(result.err()).contains("quota-exceeded", "its quota raised").doesNotContain("conflict");
     }
 }

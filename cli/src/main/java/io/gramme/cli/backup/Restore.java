@@ -284,6 +284,7 @@ final class Restore {
         }
         ObjectNode report = show(counts);
         warn(plan);
+        settings.requireUnprotected(plan.count(RestoreAction.DELETE));
         if (plan.changedStrongKeys > 0 && command.inPlace && !command.strong) {
             throw refusal(
                     "the restore would change strong keys (" + plan.changedStrongKeys

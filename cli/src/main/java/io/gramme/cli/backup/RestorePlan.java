@@ -56,7 +56,8 @@ final class RestorePlan implements Closeable {
 
     private final Rules rules;
     private final Console console;
-    private final Spill changes = new Spill();
+    private final Spill deletes = new Spill();
+    private final Spill puts = new Spill();
     private final Map<RestoreAction, Long> counts = new EnumMap<>(RestoreAction.class);
     private @Nullable ObjIntConsumer<ArrayNode> sink;
     long expiredKeys;
@@ -122,7 +123,7 @@ final class RestorePlan implements Closeable {
                 first.put("document", true);
             }
             if (sink == null) {
-                changes.add(Json.bytes(operations));
+                (saved.isEmpty() ? deletes : puts).add(Json.bytes(operations));
             } else {
                 sink.accept(operations, row.getOrDefault(SAVED, new byte[0]).length);
             }
@@ -201,7 +202,8 @@ final class RestorePlan implements Closeable {
     }
 
     /**
-     * Passes on the changes that are planned, and from now on each further one.
+     * Passes on the changes that are planned, and from now on each further one. Deletes go first, to make room in a
+     * bucket with a quota.
      *
      * @param elapsedMillis the time since the first run began, by which shifted lifetimes begin later
      */
@@ -213,7 +215,10 @@ final class RestorePlan implements Closeable {
             }
             writer.add(operations, bytes);
         };
-        changes.forEach(fields -> write.accept((ArrayNode) Json.read(fields[0]), fields[0].length));
+        Spill.Reader writePlanned = fields -> write.accept((ArrayNode) Json.read(fields[0]), fields[0].length);
+        deletes.forEach(writePlanned);
+        writer.awaitWritten();
+        puts.forEach(writePlanned);
         sink = write;
     }
 
@@ -228,6 +233,8 @@ final class RestorePlan implements Closeable {
 
     @Override
     public void close() throws IOException {
-        changes.close();
+        try (deletes) {
+            puts.close();
+        }
     }
 }

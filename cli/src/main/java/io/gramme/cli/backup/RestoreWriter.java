@@ -81,9 +81,13 @@ final class RestoreWriter implements AutoCloseable {
         bar.follow(finishedKeys::get, totalKeys);
     }
 
-    /** Returns once every key is written or has a conflict. */
-    void finish() {
+    /** Returns once every key so far is written or has a conflict. */
+    void awaitWritten() {
         batches.finish();
+    }
+
+    void finish() {
+        awaitWritten();
         bar.close();
     }
 
@@ -110,7 +114,10 @@ final class RestoreWriter implements AutoCloseable {
             throw new CommandFailure(
                     cause.exitCode(),
                     "the restore is incomplete: " + cause.getMessage(),
-                    "resume it with the command that it printed");
+                    (cause.exitCode() == ExitCodes.BUCKET_REFUSED
+                                    ? "have the bucket opened or its quota raised, then "
+                                    : "")
+                            + "resume it with the command that it printed");
         }
     }
 

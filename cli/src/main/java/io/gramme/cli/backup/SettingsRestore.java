@@ -22,6 +22,7 @@ final class SettingsRestore {
     private final Console console;
     private final Map<String, JsonNode> changes = new TreeMap<>();
     private final Map<String, JsonNode> policies = new TreeMap<>();
+    private @Nullable String protectedBucket;
 
     SettingsRestore(LiveCluster cluster, Console console) {
         this.cluster = cluster;
@@ -32,6 +33,9 @@ final class SettingsRestore {
         String target = command.targetOf(bucket);
         JsonNode document = cluster.settings(target);
         requireOpen(target, BucketPolicies.stateOf(document));
+        if (command.inPlace && document.path("protected").asBoolean()) {
+            protectedBucket = target;
+        }
         if (command.selection.all) {
             planPolicy(target, saved.policy(bucket), SavedSettings.policyOf(document));
         }
@@ -69,6 +73,18 @@ final class SettingsRestore {
                     state.equals(BucketPolicies.CLOSED)
                             ? "gramme bucket set " + ShellQuoting.quoteIfNeeded(target) + " state=open"
                             : "its name is retired, so restore it into a new bucket with --into BUCKET");
+        }
+    }
+
+    /** A restore to a wrong time would have the effect of a clear. */
+    void requireUnprotected(long deletedKeys) {
+        if (protectedBucket != null && deletedKeys > 0) {
+            throw new CommandFailure(
+                    ExitCodes.BUCKET_REFUSED,
+                    "the restore would delete " + deletedKeys + " keys of the protected bucket " + protectedBucket
+                            + "; nothing was changed",
+                    "check the time; if it is right, first run gramme bucket set "
+                            + ShellQuoting.quoteIfNeeded(protectedBucket) + " protected=false");
         }
     }
 
