@@ -92,7 +92,9 @@ final class CsvRows {
             if (options.dialect == null && text.indexOf('\\') >= 0) {
                 // An unquoted value has quotes, and a backslash before each of them.
                 boolean escapesQuotes = !quoted.get(cells.size()) && text.matches("(?!.*(?<!\\\\)\").*\".*");
-                escapeAdvice = text.equals("\\N") && !quoted.get(cells.size()) ? Dialect.mysql.advice() : escapeAdvice;
+                boolean isNull =
+                        text.equals("\\N") && options.nullMarkers.stream().noneMatch(marker -> marker.endsWith(text));
+                escapeAdvice = isNull && !quoted.get(cells.size()) ? Dialect.mysql.advice() : escapeAdvice;
                 escapeAdvice = escapesQuotes || likelyDialect == Dialect.cqlsh ? Dialect.cqlsh.advice() : escapeAdvice;
             }
             cells.add(options.dialect == Dialect.cqlsh ? Dialect.unescapeCqlsh(text) : text);

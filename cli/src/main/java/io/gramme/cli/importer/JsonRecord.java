@@ -20,6 +20,8 @@ import java.util.regex.Pattern;
  * @param number among those that are not skipped, from 1
  */
 record JsonRecord(String source, long line, long position, long number, RecordKeys keys, JsonOptions options) {
+    private static final String KEY_ADVICE =
+            "name a field that every record has, or replace --key-field with --row-numbers";
     private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
     private static final int MAX_POINTER_CHARS = 100;
 
@@ -86,8 +88,10 @@ record JsonRecord(String source, long line, long position, long number, RecordKe
                     unwrapAdvice(json)
                             .or(() -> areAlike(fields.values()) ? nestedAdvice("", json) : Optional.empty())
                             .or(() -> pointerAdvice(name, fields))
-                            .or(() -> nestedAdvice("", json))
-                            .orElse("name a field that every record has, or replace --key-field with --row-numbers"));
+                            .or(() -> nestedAdvice("", json)
+                                    .map(advice ->
+                                            "if the file is one document, " + advice + "; otherwise, " + KEY_ADVICE))
+                            .orElse(KEY_ADVICE));
         }
         String part = JsonText.unquote(value);
         if (value.startsWith("\"")

@@ -43,7 +43,7 @@ final class TableAnalysis {
     /** Receives each row, in order. */
     void observe(TableRow row) {
         swallowedRows.observe(row);
-        columns.check(row, invalidRows);
+        columns.check(row, lastRow, invalidRows);
         firstRow = firstRow == null ? row : firstRow;
         lastRow = row;
         rowCount++;
@@ -110,6 +110,10 @@ final class TableAnalysis {
         Column key = columns.lead();
         if (!key.isDeclared()) {
             if (layout.line() == 0
+                    && columns.all().stream().anyMatch(column -> columns.repeatsName(firstRow, column))) {
+                doubtAsHeader(firstRow, List.of(key));
+            }
+            if (layout.line() == 0
                     && (firstRow.equals(firstPhrase) || firstRow.firstValue().startsWith("# "))) {
                 doubt(firstRow, firstRow.firstValue(), List.of(key));
             }
@@ -126,7 +130,10 @@ final class TableAnalysis {
                     // Totals may look like 1,234.5, but units do not.
                     .filter(column -> row.equals(lastRow) || column.equals(key) || !column.hasFormattedNumbers())
                     .toList();
-            if (odd.size() > 1 || odd.contains(key)) {
+            boolean isOdd = odd.size() > 1 || odd.contains(key);
+            if (isOdd && layout.line() == 0 && row.equals(firstRow)) {
+                doubtAsHeader(row, odd);
+            } else if (isOdd) {
                 doubt(row, row.cell(odd.get(0)), odd);
             }
         }
@@ -184,9 +191,20 @@ final class TableAnalysis {
         doubtfulRows.add(
                 row.line(),
                 "the row with " + InputErrors.quote(value) + " looks like units, totals or a note, not like a record",
-                odd.stream()
-                        .map(column -> column.option(ColumnType.TEXT))
-                        .collect(Collectors.joining(" ", "pass ", " to import it")));
+                adviceToImport(odd));
+    }
+
+    private void doubtAsHeader(TableRow row, List<Column> odd) {
+        doubtfulRows.add(
+                row.line(),
+                "the row with " + InputErrors.quote(row.firstValue()) + " looks like a header",
+                "omit --columns if it is one, or " + adviceToImport(odd));
+    }
+
+    private static String adviceToImport(List<Column> odd) {
+        return odd.stream()
+                .map(column -> column.option(ColumnType.TEXT))
+                .collect(Collectors.joining(" ", "pass ", " to import it"));
     }
 
     private void reportTextAmongNumbers(Console console) {

@@ -8,7 +8,8 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The columns that a table's header and the options define. */
 final class TableColumns {
@@ -130,13 +131,12 @@ final class TableColumns {
     }
 
     /** Adds the row to the defects unless it fits the header and has a key. */
-    void check(TableRow row, AffectedRows defects) {
-        Predicate<Column> repeatsName = column -> !row.cell(column).isEmpty()
-                && RecordKeys.isSameName(row.cell(column), layout.names().get(column.index));
+    void check(TableRow row, @Nullable TableRow previous, AffectedRows defects) {
         // Unless the key field has identified the header, one equal cell proves nothing.
         if (options.headerLine == null
-                && repeatsName.test(lead())
-                && ((!keys.isEmpty() && layout.line() > 0) || all.stream().allMatch(repeatsName))) {
+                && repeatsName(row, lead())
+                && ((!keys.isEmpty() && layout.line() > 0)
+                        || all.stream().allMatch(column -> repeatsName(row, column)))) {
             defects.add(
                     row.line(),
                     (keys.isEmpty() ? "the row with " : "the key ") + InputErrors.quote(row.cell(lead()))
@@ -154,7 +154,7 @@ final class TableColumns {
                     row.line(),
                     "the row with " + InputErrors.quote(row.firstValue()) + " has "
                             + row.cells().size() + " of " + width + " columns",
-                    "pass --short-rows if its last columns are empty");
+                    mysqlAdvice(row, previous) + "pass --short-rows if its last columns are empty");
         }
         for (Column column : names) {
             if (row.cell(column).isBlank()) {
@@ -167,12 +167,26 @@ final class TableColumns {
         }
     }
 
+    boolean repeatsName(TableRow row, Column column) {
+        return !row.cell(column).isEmpty()
+                && RecordKeys.isSameName(row.cell(column), layout.names().get(column.index));
+    }
+
+    /** MySQL puts a backslash before a separator or a line break in a value. */
+    private String mysqlAdvice(TableRow row, @Nullable TableRow previous) {
+        boolean mayBeSplit = Stream.concat(Stream.of(row), Stream.ofNullable(previous))
+                .flatMap(part -> part.cells().stream())
+                .anyMatch(cell -> cell.endsWith("\\"));
+        return mayBeSplit && options.dialect == null ? "pass --dialect mysql if MySQL wrote the file, or " : "";
+    }
+
     void checkUnnamed(TableRow row, int i, AffectedRows defects) {
         String cell = row.cells().get(i);
         if (!cell.isEmpty() && (i >= header.size() || header.get(i).isEmpty()) && !skipped.contains(i)) {
             String remedy = i < header.size()
                     ? "pass --rename " + (i + 1) + "=NAME"
-                    : "name the column, or put values that contain " + layout.quotedSeparator() + " in double quotes";
+                    : mysqlAdvice(row, null) + "name the column, or put values that contain " + layout.quotedSeparator()
+                            + " in double quotes";
             defects.add(
                     row.line(),
                     InputErrors.quote(cell) + " is in column " + (i + 1) + ", which has no name in " + layout.source(),

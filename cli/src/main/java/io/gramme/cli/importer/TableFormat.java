@@ -69,6 +69,7 @@ final class TableFormat implements ImportFormat {
                 }
                 analysis.observe(row);
             });
+            boolean isGuessed = !isConfirmed;
             isConfirmed = isConfirmed || !HeaderCheck.resembles(layout.names(), sample);
             if (!isConfirmed) {
                 console.warn(layout.source() + " resembles a record or a comment, but is read as the header; "
@@ -76,6 +77,9 @@ final class TableFormat implements ImportFormat {
                         + ", or the line of the real header");
             }
             analysis.finish(console);
+            if (isGuessed && isConfirmed) {
+                console.note(COLUMNS_ADVICE);
+            }
             return table;
         } catch (CommandFailure failure) {
             String advice = COLUMNS_ADVICE + "; otherwise, " + failure.nextStep();

@@ -52,7 +52,7 @@ class ImportLossTest {
             7,Tea¶8,Jam | --columns id,n | b/7  {`id`:7,`n`:`Tea`}¶b/8  {`id`:8,`n`:`Jam`}
             sep=^¶¶x^1,5 | --columns a,b --row-numbers --type b=text | b/1  {`a`:`x`,`b`:`1,5`}
             Stock, May¶a;1¶b;2¶c;3 | --columns id,n --skip-line 1 | b/a  {`id`:`a`,`n`:1}¶b/b  {`id`:`b`,`n`:2}¶b/c  {`id`:`c`,`n`:3}
-            [x]\tid¶y\tb | --columns n,id | b/id  {`n`:`[x]`,`id`:`id`}¶b/b  {`n`:`y`,`id`:`b`}
+            [x]\tid¶y\tb | --columns n,id --type id=text | b/id  {`n`:`[x]`,`id`:`id`}¶b/b  {`n`:`y`,`id`:`b`}
             a;1 | --columns id,n,m --short-rows | b/a  {`id`:`a`,`n`:1,`m`:null}
             id,n¶a,D:\\bin\\¶b,`\\`x\\`, \\\\ \\t` | --dialect dsbulk | b/a  {`id`:`a`,`n`:`D:\\\\bin\\\\`}¶b/b  {`id`:`b`,`n`:`\\`x\\`, \\\\ \\\\t`}
             id,n¶a,\\`x\\`\\\\n\\\\\\\\n\\\\xa0. | --dialect cqlsh | b/a  {`id`:`a`,`n`:`\\`x\\`\\n\\\\n\u00a0.`}
@@ -92,6 +92,9 @@ class ImportLossTest {
             a b¶c d | --columns id,n | 1 | names 2 columns…--separator
             a\tLee, A\tNY¶b\tRay, B\tLA | --columns id,n | 1 | names 2 columns…3…name each column
             a,x¶b,y | --columns id | 1 | names 1 columns…2…name each column
+            id,Town¶a,Mons | --columns id,city | 1 | line 1: …looks like a header…omit --columns…--type id=text
+            no,price¶1,4.50¶2,7.25 | --columns id,n | 1 | line 1: …looks like a header…next: omit --columns
+            Ann,no phone¶Bo,555-1234¶Cy,555-9876 | --row-numbers | 0 | if the file has no header, pass --columns
             a;1,5¶b;2,5 | --columns id,n | 1 | the separator…--separator
             id,n¶a,1 | --columns id,n | 1 | line 1: …looks like a header…omit --columns
             ~# Stock, May¶a,x¶b,y~ | --columns id,n | 1 | line 1: …--skip-line 1
@@ -119,6 +122,9 @@ class ImportLossTest {
     @ParameterizedTest
     @CsvSource(delimiterString = " | ", quoteCharacter = '~', textBlock = """
             id,a,b¶p,x¶q,x,y¶r,x | ~~ | 1 | next: pass --short-rows…--skip-line 2,4 discards 2 of 3 rows
+            1\tx\\¶y¶2\tz | --columns id,n | 1 | next: pass --dialect mysql…--short-rows
+            1\tx\\\ty¶2\tz | --columns id,n | 1 | next: pass --dialect mysql…name the column
+            {`no`:1,`items`:[{`id`:`a`}]}¶{`no`:2,`items`:[]} | ~~ | 1 | next: if the file is one document, pass --array /items…--row-numbers
             id,a¶Sum,x¶Low,y¶Total,z¶Yes,w | ~~ | 1 | next: pass --type id=text…--skip-line 2,4 discards 2 of 4 rows
             id,a¶,x¶p,y¶,z | ~~ | 1 | next: fill it in…--skip-line 2,4 discards 2 of 3 rows
             id,a¶p,x¶id,a | ~~ | 1 | next: pass --header-line 1…--skip-line 3 discards 1 of 2 rows
