@@ -1,6 +1,7 @@
 package io.gramme.testkit.real;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.client.Bucket;
 import io.gramme.client.Codec;
@@ -67,8 +68,7 @@ class ReleasedDataIT {
             verifyPlainKeys(cluster);
             packLog(cluster);
             verifyPlainKeys(cluster);
-            RawAnswer settings = cluster.exchange(node, RawRequest.of("GET", "/v1/buckets/last", Map.of()));
-            String document = new String(settings.body(), StandardCharsets.UTF_8);
+            String document = get(cluster, "/v1/buckets/last");
             assertThat(document).contains("\"lww\"");
             if (!RELEASES_WITHOUT_LATENCY.contains(version)) {
                 assertThat(document).contains("\"37ms\"");
@@ -78,6 +78,9 @@ class ReleasedDataIT {
             }
             if (hasLevel6(version)) {
                 verifyOrders(cluster.client());
+            }
+            if (hasLevel7(version)) {
+                verifyPolicies(cluster);
             }
         }
     }
@@ -105,6 +108,42 @@ class ReleasedDataIT {
 
     private static boolean hasLevel6(String version) {
         return !RELEASES_WITH_ONLY_PLAIN_KEYS.contains(version) && !version.equals("0.5.0");
+    }
+
+    private static boolean hasLevel7(String version) {
+        return hasLevel6(version) && !version.equals("0.6.0");
+    }
+
+    private static void writePolicies(RealCluster cluster) {
+        for (String name : List.of("full", "closed", "dropped")) {
+            cluster.client().bucket(name, Codec.utf8(), Codec.utf8()).put("k", name, Context.none());
+        }
+        configure(cluster, "PATCH", "full", "{\"quota\":1,\"share\":2,\"protected\":true}");
+        configure(cluster, "PATCH", "closed", "{\"state\":\"closed\"}");
+        configure(cluster, "PATCH", "dropped", "{\"state\":\"closed\"}");
+        configure(cluster, "PATCH", "dropped", "{\"state\":\"dropped\"}");
+    }
+
+    private static void verifyPolicies(RealCluster cluster) {
+        assertThat(get(cluster, "/v1/buckets/full")).contains("\"share\":2", "\"protected\":true");
+        Bucket<String, String> full = cluster.client().bucket("full", Codec.utf8(), Codec.utf8());
+        assertThatThrownBy(() -> full.put("other", "v", Context.none())).hasMessageContaining("quota");
+        assertThat(get(cluster, "/v1/kv/dropped/k")).contains("bucket-dropped");
+        assertThat(get(cluster, "/v1/kv/closed/k")).contains("bucket-closed");
+        configure(cluster, "PATCH", "closed", "{\"state\":\"open\"}");
+        assertThat(get(cluster, "/v1/kv/closed/k")).isEqualTo("closed");
+    }
+
+    private static void configure(RealCluster cluster, String method, String bucket, String json) {
+        Map<String, String> headers = Map.of("Content-Type", "application/json");
+        RawRequest request =
+                new RawRequest(method, "/v1/buckets/" + bucket, headers, json.getBytes(StandardCharsets.UTF_8));
+        assertThat(cluster.exchange(cluster.node(1), request).status()).isBetween(200, 204);
+    }
+
+    private static String get(RealCluster cluster, String path) {
+        RawAnswer answer = cluster.exchange(cluster.node(1), RawRequest.of("GET", path, Map.of()));
+        return new String(answer.body(), StandardCharsets.UTF_8);
     }
 
     /** Writes enough for a dictionary, and leaves the last order in the unpacked tail of the log. */
@@ -163,17 +202,15 @@ class ReleasedDataIT {
                     "deleted", bucket.put("deleted", "gone", Context.none()).context());
             bucket.put(
                     "expires", "late", Context.none(), WriteOptions.defaults().withTtl(Duration.ofDays(7_000)));
-            RawRequest settings = new RawRequest(
-                    "PUT",
-                    "/v1/buckets/last",
-                    Map.of("Content-Type", "application/json"),
-                    SETTINGS.getBytes(StandardCharsets.UTF_8));
-            assertThat(cluster.exchange(node, settings).status()).isBetween(200, 204);
+            configure(cluster, "PUT", "last", SETTINGS);
             if (!RELEASES_WITH_ONLY_PLAIN_KEYS.contains(version)) {
                 new EveryKindOfKey(cluster).write();
             }
             if (hasLevel6(version)) {
                 writeOrders(cluster);
+            }
+            if (hasLevel7(version)) {
+                writePolicies(cluster);
             }
             node.kill();
             pack(node.dataDirectory(), zip);
