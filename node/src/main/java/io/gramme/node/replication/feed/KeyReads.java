@@ -77,9 +77,10 @@ final class KeyReads {
      */
     private record Claim(
             Batch batch, @Nullable NodeId member, @Nullable Notice notice, int misses, boolean overwritten) {
-        /** A read that shows none of the noticed changes would report a new key as deleted. */
+        /** A read that shows none of the noticed or listed versions would report a new key as deleted. */
         boolean needsEvent(LastReadSummary state) {
-            return notice == null || state.covers(notice) || (overwritten && !state.equals(LastReadSummary.ABSENT));
+            boolean exists = !state.equals(LastReadSummary.ABSENT);
+            return notice == null ? exists : state.covers(notice) || (overwritten && exists);
         }
     }
 
