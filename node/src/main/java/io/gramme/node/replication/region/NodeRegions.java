@@ -63,6 +63,9 @@ public final class NodeRegions {
     /** The members whose lag this node has taken over since their last report. */
     private final Set<Integer> takenOver = new HashSet<>();
 
+    /** By region, the epoch in which this node last saw a member leave it. */
+    private final Map<Integer, Epoch> departures = new TreeMap<>();
+
     private volatile RegionStatus status = RegionStatus.NONE;
     private Set<String> publishedRegions = Set.of();
     private int pollPosition;
@@ -112,6 +115,7 @@ public final class NodeRegions {
         Ring oldRing = before.ring();
         if (oldRing != null && after.ring() != null && oldRing.regions().isMultiRegion()) {
             reportLostRegions(oldRing, after.ring());
+            recordDepartures(oldRing, after.ring());
             for (Member member : oldRing.localMembers()) {
                 if (!isGone(before, member.index()) && isGone(after, member.index())) {
                     takeOverLag(member.index());
@@ -143,6 +147,24 @@ public final class NodeRegions {
                                 + " with regions=local may be missing");
             }
         }
+    }
+
+    private void recordDepartures(Ring oldRing, Ring newRing) {
+        for (Region region : oldRing.regions().all()) {
+            if (oldRing.members().inRegion(region.id()).stream()
+                    .anyMatch(member -> newRing.member(member.index()) == null)) {
+                departures.put(region.id(), newRing.epoch());
+            }
+        }
+    }
+
+    /** The members take over the lag of one that has left only under the new ring, so earlier reports omit it. */
+    private void discountReportsBeforeDepartures(Ring ring) {
+        departures.forEach((region, epoch) -> ring.members()
+                .inRegion(region)
+                .forEach(member -> reports.computeIfPresent(
+                        member.index(),
+                        (node, last) -> epoch.isAfter(last.report().epoch()) ? last.unbounded() : last)));
     }
 
     private void takeOverLag(int node) {
@@ -273,6 +295,7 @@ public final class NodeRegions {
             }
             reports.put(view().selfIndex(), new NodeReport(localReport, sentMillis, sentWallMillis, 0));
             reports.keySet().removeIf(node -> ring.member(node) == null);
+            discountReportsBeforeDepartures(ring);
             LagReports lagReports = snapshot(ring);
             publish(lagReports);
             if (localReport.lags().stream().anyMatch(lag -> !lag.due().isEmpty())) {
