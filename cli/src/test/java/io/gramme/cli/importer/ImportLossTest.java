@@ -198,10 +198,11 @@ class ImportLossTest {
         assertMessage("id,n\r¶a,x\\\\ny\r¶", "--escape '\\'", 0, "! line 2: …--dialect cqlsh");
     }
 
+    /** A missed line end would make a null into text, which the column's type refuses. */
     @Test
     void findsTheLineEndsOfMysqlAcrossBuffers() throws IOException {
         String rows = "1\tx\ryz\t\\N\r\n".repeat(5_000);
-        Result result = dryRun(rows.getBytes(UTF_8), "--dialect mysql --columns a,b,c --row-numbers");
+        Result result = dryRun(rows.getBytes(UTF_8), "--dialect mysql --columns a,b,c --row-numbers --type c=number");
         assertThat(result.err()).contains("5000 of 5000 records");
         assertThat(result.out()).contains(expand("`b`:`x\\ryz`,`c`:null"));
     }
