@@ -18,6 +18,7 @@ public final class NodeUsage {
     public static final String GC_LOG_OPTION = "-Xlog:gc:file=" + GC_LOG + "::filecount=0";
 
     private static final long MIB = 1 << 20;
+    private static final int MAX_GC_ATTEMPTS = 100;
     private static final Pattern GC_PAUSE = Pattern.compile("Pause .* (\\d+)M->(\\d+)M\\(");
 
     private NodeUsage() {}
@@ -48,9 +49,19 @@ public final class NodeUsage {
         return collectGarbage(node.pid(), node.log().resolveSibling(GC_LOG));
     }
 
+    /** The JVM skips a requested collection while native code, such as Deflate, holds an array, so it is repeated. */
     public static Heap collectGarbage(long pid, Path gcLog) throws IOException, InterruptedException {
-        run(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), Long.toString(pid), "GC.run");
-        return Heap.of(Files.readAllLines(gcLog));
+        int earlierLines = Files.readAllLines(gcLog).size();
+        for (int attempt = 0; attempt < MAX_GC_ATTEMPTS; attempt++) {
+            run(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), Long.toString(pid), "GC.run");
+            List<String> lines = Files.readAllLines(gcLog);
+            for (int end = lines.size(); end > earlierLines; end--) {
+                if (lines.get(end - 1).contains("Pause Full")) {
+                    return Heap.of(lines.subList(0, end));
+                }
+            }
+        }
+        throw new IOException("the process " + pid + " has logged no full garbage collection in " + gcLog);
     }
 
     /** Returns the resident anonymous memory outside a heap of up to 2 GiB, which HotSpot maps below 4 GiB. */

@@ -27,8 +27,8 @@ import java.util.concurrent.TimeUnit;
  * The command {@code ./chaos/run soak}: three members with packed logs and indexes, two spares and a backup agent. One
  * member is lost and one is restarted early, so that the cluster has recovered before the samples that are compared.
  *
- * <p>Run it on an otherwise idle machine. An agent that lacks CPU time fills its bounded queue of uploads, which takes
- * about 100 MiB and would be reported as growth.
+ * <p>Run it on an otherwise idle machine. An agent that lacks CPU time fills its bounded queue of uploads, which would
+ * be reported as growth.
  */
 public final class SoakMain {
     private static final String DEFAULTS =
