@@ -106,7 +106,8 @@ public final class SoakMain {
     private boolean run() throws IOException, InterruptedException {
         Path store = Files.createDirectory(cluster.directory().resolve("store"));
         cli.run("backup start --key-file backup.key --no-agent --yes", store);
-        Process agent = cli.with("JDK_JAVA_OPTIONS", NodeUsage.GC_LOG_OPTION)
+        // By default, three of four serial full collections leave dead objects in place, which would count as live.
+        Process agent = cli.with("JDK_JAVA_OPTIONS", NodeUsage.GC_LOG_OPTION + " -XX:MarkSweepAlwaysCompactCount=1")
                 .start("backup run")
                 .process();
         try (GrammeClient reader = clientBuilder().build();
