@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores the indexes of backups that the tests write themselves into one real node. Each test has its own buckets. */
 @EnabledOnOs({OS.LINUX, OS.MAC})
@@ -117,15 +119,17 @@ class RestoreIndexesIT {
         assertThat(indexesOf("unselected")).isEmpty();
     }
 
-    @Test
-    void restoresTheDocumentsAndIndexOfAReleasedBackup(@TempDir Path released) throws IOException {
-        ReleasedBackup.unpack("0.6.0", released);
-        succeed("backup restore orders --latest --into released -y --from %1$s/store --key-file %1$s/backup.key"
-                .formatted(released));
+    @ParameterizedTest
+    @ValueSource(strings = {"0.6.0", "0.7.0"})
+    void restoresTheDocumentsAndIndexOfAReleasedBackup(String release, @TempDir Path released) throws IOException {
+        String bucket = "released-" + release;
+        ReleasedBackup.unpack(release, released);
+        succeed("backup restore orders --latest --into %1$s -y --from %2$s/store --key-file %2$s/backup.key"
+                .formatted(bucket, released));
 
-        assertThat(succeed("get released/1").out()).contains("{\"lines\":[{\"item\":\"Pear\"}],\"views\":2}");
+        assertThat(succeed("get " + bucket + "/1").out()).contains("{\"lines\":[{\"item\":\"Pear\"}],\"views\":2}");
         await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(() -> assertThat(succeed("find released by-item PEAR --count")
+                .untilAsserted(() -> assertThat(succeed("find " + bucket + " by-item PEAR --count")
                                 .out()
                                 .strip())
                         .isEqualTo("1"));
