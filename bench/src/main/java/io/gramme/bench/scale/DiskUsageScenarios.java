@@ -59,13 +59,13 @@ final class DiskUsageScenarios {
             }
         }
         boolean reachedLimit = diskBytes >= run.intOption("max-mb") * BenchmarkRun.MB;
-        Trend trend = Trend.of(samples);
+        Trend trend = Trend.ofPeaks(samples);
         run.report.add(build, "duration, s", BenchmarkRun.secondsSince(startNanos));
         run.report.add(build, "overwrites, MB/s", total.perSecond() * run.intOption("value-bytes") / BenchmarkRun.MB);
         run.report.add(build, "failed writes", total.failed());
         run.report.add(build, "peak disk use, MB", Collections.max(samples) / BenchmarkRun.MB);
-        run.report.add(build, "peak in the middle third, MB", trend.middlePeak() / BenchmarkRun.MB);
-        run.report.add(build, "peak in the last third, MB", trend.lastPeak() / BenchmarkRun.MB);
+        run.report.add(build, "peak in the middle third, MB", trend.middle() / BenchmarkRun.MB);
+        run.report.add(build, "peak in the last third, MB", trend.last() / BenchmarkRun.MB);
         run.report.add(
                 build, "2.5 times the live values plus 512 MiB, MB", (2.5 * liveBytes + 512 * MIB) / BenchmarkRun.MB);
         run.report.add(

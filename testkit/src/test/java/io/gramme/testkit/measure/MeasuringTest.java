@@ -19,9 +19,20 @@ class MeasuringTest {
 
     @Test
     void distinguishesASawtoothFromGrowth() {
-        assertThat(Trend.of(List.of(10L, 50L, 200L, 100L, 100L, 205L)).isStable(0))
+        assertThat(Trend.ofPeaks(List.of(10L, 50L, 200L, 100L, 100L, 205L)).isStable(0))
                 .isTrue();
-        assertThat(Trend.of(List.of(10L, 20L, 30L, 40L, 50L, 60L)).isStable(5)).isFalse();
+        assertThat(Trend.ofPeaks(List.of(10L, 20L, 30L, 40L, 50L, 60L)).isStable(5))
+                .isFalse();
+    }
+
+    @Test
+    void distinguishesABurstFromALeak() {
+        List<Long> burst = List.of(130L, 130L, 130L, 128L, 161L, 130L, 130L, 291L, 145L);
+        // A burst in the middle third hides this leak from a comparison of peaks.
+        List<Long> leak = List.of(130L, 140L, 150L, 160L, 291L, 180L, 190L, 200L, 210L);
+
+        assertThat(Trend.ofMinimums(burst).isStable(8)).isTrue();
+        assertThat(Trend.ofMinimums(leak).isStable(8)).isFalse();
     }
 
     @Test
