@@ -19,6 +19,7 @@ final class OverloadScenario {
     private static final int MAX_KEYS = 50_000;
     private static final int MAX_DATA_BYTES = 200_000_000;
     private static final int LARGE_VALUE_BYTES = 100_000;
+    private static final int MAX_FIRST_PUT_SECONDS = 10;
     /** Below the limit of the load itself, which would otherwise lower the offered rate. */
     private static final int MAX_PENDING = 16_000;
 
@@ -79,9 +80,7 @@ final class OverloadScenario {
             }
         }
         // The code that refuses requests needs compiling too.
-        measure(
-                Load.atRate((int) Math.ceil(run.intOption("factor") * bestRate), workload()),
-                run.intOption("warm") / 3.0);
+        measure(overload(bestRate), run.intOption("warm") / 3.0);
         report("puts in flight at the peak", best);
         return best;
     }
@@ -89,12 +88,9 @@ final class OverloadScenario {
     private void playRound(int concurrency) throws InterruptedException {
         Rates best = measure(Load.closedLoop(concurrency, workload()), run.intOption("seconds") / 2.0);
         double peak = best.succeeded;
-        if (peak == 0) {
-            throw new AssertionError("no put of " + valueBytes + " bytes succeeded, even without overload");
-        }
         report("peak, puts/s", peak);
         long shedBefore = shedRequests();
-        Load overload = Load.atRate((int) Math.ceil(run.intOption("factor") * peak), workload());
+        Load overload = overload(peak);
         Rates rates = measure(overload, run.intOption("seconds"));
         report("offered / peak", rates.sent / peak);
         report("successful / peak", rates.succeeded / peak);
@@ -106,6 +102,13 @@ final class OverloadScenario {
         report("requests that the nodes shed", shedRequests() - shedBefore);
         // Work that is left over would lower the next peak.
         TimeUnit.MILLISECONDS.sleep(250L * run.intOption("seconds"));
+    }
+
+    private Load overload(double peak) {
+        if (peak == 0) {
+            throw new AssertionError("no put of " + valueBytes + " bytes succeeded, even without overload");
+        }
+        return Load.atRate((int) Math.ceil(run.intOption("factor") * peak), workload());
     }
 
     private void report(String row, Object value) {
@@ -131,6 +134,10 @@ final class OverloadScenario {
             sent.reset();
             succeeded.reset();
             TimeUnit.MILLISECONDS.sleep((long) (1_000 * seconds));
+            // On a cold or busy machine, one large put can outlast a brief measurement.
+            while (succeeded.sum() == 0 && BenchmarkRun.secondsSince(startNanos) < MAX_FIRST_PUT_SECONDS) {
+                TimeUnit.MILLISECONDS.sleep(10);
+            }
             double elapsedSeconds = BenchmarkRun.secondsSince(startNanos);
             return new Rates(
                     sent.sum() / elapsedSeconds,
