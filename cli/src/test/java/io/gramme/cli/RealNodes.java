@@ -5,6 +5,9 @@ import io.gramme.cli.command.CliVersion;
 import io.gramme.cli.local.LocalCluster;
 import io.gramme.cli.local.LocalPorts;
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
@@ -27,11 +30,13 @@ final class RealNodes implements AutoCloseable {
     private static final Pattern DEFAULT_ADDRESS = Pattern.compile("127\\.0\\.0\\.1:7([0-9])7([0-2])");
 
     private final Path home;
+    private final LocalPorts.Block ports;
     private final int basePort;
 
     RealNodes(Path home) throws IOException {
         this.home = home;
-        this.basePort = findFreeBasePort();
+        this.ports = reservePorts();
+        this.basePort = ports.basePort();
         Path launcher = Files.createDirectories(home.resolve("bin")).resolve("gramme");
         Files.writeString(launcher, """
                 #!/bin/sh
@@ -49,15 +54,21 @@ final class RealNodes implements AutoCloseable {
         System.setProperty("gramme.dir", home.resolve("dir").toString());
     }
 
-    private static int findFreeBasePort() {
+    /** The reservation keeps tests in other JVMs off the block while no node listens there. */
+    private static LocalPorts.Block reservePorts() {
         if (System.getProperty("gramme.cli.basePort") != null) {
-            return Integer.getInteger("gramme.cli.basePort");
+            return new LocalPorts.Block(Integer.getInteger("gramme.cli.basePort"), null);
         }
-        long start = ProcessHandle.current().pid();
         for (int i = 0; i < BLOCK_COUNT; i++) {
-            int base = FIRST_PORT + (int) ((start + i) % BLOCK_COUNT) * PORTS_PER_BLOCK + 70;
-            if (LocalPorts.firstUsedPort(base, MAX_NODES) == 0) {
-                return base;
+            int base = FIRST_PORT + i * PORTS_PER_BLOCK + 70;
+            try {
+                var block = new LocalPorts.Block(base, new DatagramSocket(base, InetAddress.getLoopbackAddress()));
+                if (LocalPorts.firstUsedPort(base, MAX_NODES) == 0) {
+                    return block;
+                }
+                block.close();
+            } catch (SocketException reserved) {
+                // Another test uses this block.
             }
         }
         throw new IllegalStateException(
@@ -97,6 +108,7 @@ final class RealNodes implements AutoCloseable {
     @Override
     public void close() throws IOException {
         LocalCluster.open(CliDirectory.localCluster()).ifPresent(LocalCluster::killAll);
+        ports.close();
         System.clearProperty("gramme.home");
         System.clearProperty("gramme.dir");
     }
