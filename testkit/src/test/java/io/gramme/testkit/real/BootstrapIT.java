@@ -118,7 +118,7 @@ class BootstrapIT {
         assertThat(cluster.adminJson(singleNode, "/v1/admin/members").path("members"))
                 .hasSize(1);
         assertThat(new KvClient(cluster, "two")
-                        .put(singleNode, "k", "v", "", null)
+                        .put(singleNode, "k", "v", "timeout=10s", null)
                         .status())
                 .isEqualTo(204);
     }
