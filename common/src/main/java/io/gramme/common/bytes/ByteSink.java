@@ -2,6 +2,7 @@ package io.gramme.common.bytes;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.function.Consumer;
 
 /**
  * A growable byte buffer for encoders; {@link ByteReader} decodes its output. Fixed-width numbers are big-endian.
@@ -10,9 +11,21 @@ import java.util.Arrays;
 public final class ByteSink {
     private byte[] bytes;
     private int size;
+    private boolean skipsArrays;
+    private int skippedBytes;
 
     public ByteSink(int initialCapacity) {
         bytes = new byte[Math.max(16, initialCapacity)];
+    }
+
+    /** Runs an encoder twice, first to measure its output, so that a result with large arrays is allocated once. */
+    public static byte[] encodeMeasured(Consumer<ByteSink> encoder) {
+        ByteSink trial = new ByteSink(0);
+        trial.skipsArrays = true;
+        encoder.accept(trial);
+        ByteSink sink = new ByteSink(Math.addExact(trial.size, trial.skippedBytes));
+        encoder.accept(sink);
+        return sink.toByteArray();
     }
 
     /** Writes the low byte of the value. */
@@ -26,7 +39,7 @@ public final class ByteSink {
         if (value < 0) {
             throw new IllegalArgumentException("negative varint " + value);
         }
-        ensureCapacity(9);
+        ensureCapacity((70 - Long.numberOfLeadingZeros(value | 1)) / 7);
         long remaining = value;
         while (remaining >= 0x80) {
             bytes[size++] = (byte) (remaining | 0x80);
@@ -58,6 +71,10 @@ public final class ByteSink {
     }
 
     public ByteSink slice(byte[] array, int offset, int length) {
+        if (skipsArrays) {
+            skippedBytes = Math.addExact(skippedBytes, length);
+            return this;
+        }
         ensureCapacity(length);
         System.arraycopy(array, offset, bytes, size, length);
         size += length;

@@ -4,6 +4,7 @@ import io.gramme.common.bytes.ByteSink;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,9 @@ public final class RecordCodec {
     private static final int STRONG_MODE = 2;
     private static final int STRONG_STATE_BYTES = 64;
 
+    /** Above this size of its values, a second copy of a record costs more than a second pass. */
+    private static final int MAX_UNMEASURED_BYTES = 1 << 20;
+
     private static final int MIN_SIBLING_BYTES = 6;
     private static final int MIN_RETIRED_BYTES = 29;
 
@@ -45,15 +49,20 @@ public final class RecordCodec {
 
     /** Encodes the wire form, which has no marker. */
     public static byte[] encode(KeyRecord record) {
-        ByteSink sink = new ByteSink((int) Math.min(sizeBound(record), 1 << 24));
-        write(record, sink);
-        return sink.toByteArray();
+        return encode(record, sink -> write(record, sink));
     }
 
     /** Encodes the stored form. */
     public static byte[] encodeStored(StoredRecord stored) {
-        ByteSink sink = new ByteSink((int) Math.min(sizeBound(stored.record()) + 20, 1 << 24));
-        writeStored(stored, sink);
+        return encode(stored.record(), sink -> writeStored(stored, sink));
+    }
+
+    private static byte[] encode(KeyRecord record, Consumer<ByteSink> encoder) {
+        if (record.valueBytes() > MAX_UNMEASURED_BYTES) {
+            return ByteSink.encodeMeasured(encoder);
+        }
+        ByteSink sink = new ByteSink((int) Math.min(sizeBound(record) + MARKER_BYTES, 1 << 24));
+        encoder.accept(sink);
         return sink.toByteArray();
     }
 

@@ -24,6 +24,7 @@ import io.gramme.node.store.storage.Storage.Unreadable;
 import io.gramme.node.store.storage.Storage.WriteKind;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -474,8 +475,9 @@ public final class RecordStore {
     }
 
     private MergeResult write(WriteKind kind, ChangeCause cause, Key key, StoredRecord stored, OnDurable onDurable) {
-        Entry entry = entryOf(stored);
-        int bytes = entry.payload().length;
+        // A merge that cannot be stored is not encoded, because it may also be too large for the heap.
+        Entry entry = stored.record().valueBytes() > storage.maxRecordBytes() ? null : entryOf(stored);
+        int bytes = entry == null ? (int) stored.record().valueBytes() : entry.payload().length;
         WriteKind needed = kind == WriteKind.REPAIR && stored.record().hasOnlyTombstones() ? WriteKind.RELIEF : kind;
         if (storage.isDiskFull() && storage.header(KeySpace.LIVE, key) instanceof Storage.HeaderFound old) {
             needed = needed.forSizes(old.payloadBytes(), bytes);
@@ -488,7 +490,7 @@ public final class RecordStore {
             }
             return new Rejected(refused.reason());
         }
-        store(((Reserved) outcome).reservation(), cause, key, entry, onDurable);
+        store(((Reserved) outcome).reservation(), cause, key, Objects.requireNonNull(entry), onDurable);
         return Merged.MERGED;
     }
 }

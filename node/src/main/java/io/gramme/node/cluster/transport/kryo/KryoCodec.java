@@ -8,6 +8,7 @@ import com.esotericsoftware.kryo.io.Output;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.MessageCodec;
 import io.gramme.node.cluster.transport.WireLimits;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,8 @@ public final class KryoCodec implements MessageCodec {
     private static final int INITIAL_BYTES = 4 * 1024;
     /** A buffer that has grown beyond this size is discarded. */
     private static final int MAX_RETAINED_BYTES = 1024 * 1024;
+
+    private static final byte[] NO_BYTES = {};
 
     private final Input input = new Input();
     private Kryo kryo = newKryo();
@@ -38,7 +41,17 @@ public final class KryoCodec implements MessageCodec {
     }
 
     private static Output newOutput() {
-        return new Output(INITIAL_BYTES, WireLimits.MAX_MESSAGE_BYTES);
+        return new Output(INITIAL_BYTES, WireLimits.MAX_MESSAGE_BYTES) {
+            /** Grows once for a large array. Kryo would double its buffer until the array fits. */
+            @Override
+            public void writeBytes(byte[] bytes, int offset, int count) {
+                if (count > capacity) {
+                    capacity = (int) Math.min((long) position + count + INITIAL_BYTES, maxCapacity);
+                    buffer = Arrays.copyOf(buffer, capacity);
+                }
+                super.writeBytes(bytes, offset, count);
+            }
+        };
     }
 
     @Override
@@ -79,6 +92,8 @@ public final class KryoCodec implements MessageCodec {
         } catch (RuntimeException failure) {
             kryo = newKryo();
             throw new MalformedMessage("malformed message of " + length + " bytes", failure);
+        } finally {
+            input.setBuffer(NO_BYTES);
         }
     }
 

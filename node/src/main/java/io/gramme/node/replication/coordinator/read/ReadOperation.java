@@ -331,7 +331,7 @@ public final class ReadOperation implements RequestTimer.Timed {
     }
 
     private void repair(Repair repair) {
-        if (!consistent && !admitRepair()) {
+        if (repair.merged().valueBytes() > shard.settings.maxRecordBytes() || (!consistent && !admitRepair())) {
             apply(core.onRepaired(repair.node(), false));
         } else if (repair.node() == route.preferences().self()) {
             repairLocally(repair);

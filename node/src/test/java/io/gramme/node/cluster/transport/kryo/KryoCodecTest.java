@@ -33,6 +33,18 @@ class KryoCodecTest {
 
     private final KryoCodec codec = new KryoCodec();
 
+    @Test
+    void aLargeMessageGetsABufferOfAboutItsSize() throws MalformedMessage {
+        byte[] record = new byte[(4 << 20) + 1];
+        record[record.length - 1] = 7;
+
+        int length = codec.encodeToBuffer(new ReplicaMessage.ReadRecord(new int[0], record));
+
+        assertThat(codec.buffer().length).isLessThan(record.length + 10_000);
+        assertThat(((ReplicaMessage.ReadRecord) codec.decode(codec.buffer(), 0, length)).record())
+                .isEqualTo(record);
+    }
+
     /** The golden bytes must never change, because nodes of different builds communicate. New messages add lines. */
     @Test
     void encodesEachMessageToItsGoldenBytes() throws IOException {
