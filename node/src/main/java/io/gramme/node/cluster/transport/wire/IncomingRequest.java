@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.transport.wire;
 
+import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.Refusal;
@@ -7,6 +8,7 @@ import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.ring.NodeId;
+import org.jspecify.annotations.Nullable;
 
 /** A request that one shard is serving. Its connection may belong to another shard. */
 final class IncomingRequest implements Responder {
@@ -16,23 +18,25 @@ final class IncomingRequest implements Responder {
     private final NodeId from;
     private final long arrivalNanos;
     private final long deadlineNanos;
-    private final int bytes;
+    private final @Nullable MemoryHold memory;
     private boolean replied;
 
     /** @param shard the serving shard */
-    IncomingRequest(ShardTransport shard, Connection connection, long id, int budgetMillis, int bytes) {
+    IncomingRequest(
+            ShardTransport shard, Connection connection, long id, int budgetMillis, @Nullable MemoryHold memory) {
         this.shard = shard;
         this.connection = connection;
         this.id = id;
         this.from = connection.handshake().peer().process().node();
         this.arrivalNanos = shard.nowNanos();
         this.deadlineNanos = arrivalNanos + (id == 0 ? WireLimits.MAX_BUDGET_MILLIS : budgetMillis) * 1_000_000L;
-        this.bytes = id == 0 ? 0 : bytes;
+        this.memory = memory;
     }
 
-    /** The size that counts until the reply. A one-way message gets none, and is handled at once. */
-    int bytes() {
-        return bytes;
+    /** What counts the request from its arrival until the reply. */
+    @Nullable
+    MemoryHold memory() {
+        return memory;
     }
 
     @Override

@@ -1,9 +1,6 @@
 package io.gramme.node.cluster.transport.wire;
 
-import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.admission.MemoryHold;
-import io.gramme.node.base.metrics.AdmissionMetrics;
-import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
 import io.gramme.node.cluster.transport.Refusal.Reason;
@@ -11,25 +8,21 @@ import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.Transport.RequestHandler;
 import io.gramme.node.cluster.transport.Transport.Responder;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
- * Passes a shard's incoming requests to their handlers, and counts them in the memory budget while they wait, such as for the disk or a newer ring.
- * Confined to the shard's event loop.
+ * Passes a shard's incoming requests to their handlers, and frees their memory at the reply. Confined to the shard's
+ * event loop.
  */
 final class RequestDispatcher {
     /** A request that is this late has lost its handler to an exception. */
     private static final long OVERTIME_NANOS = 1_000_000_000;
 
-    private final MemoryBudget budget;
-    private final Map<IncomingRequest, MemoryHold> holds = new LinkedHashMap<>();
+    private final Set<IncomingRequest> holders = new LinkedHashSet<>();
     private final Map<Class<?>, RequestHandler<?>> handlers = new HashMap<>();
     private boolean draining;
-
-    RequestDispatcher(MemoryBudget budget) {
-        this.budget = budget;
-    }
 
     <M extends Request> void register(Class<M> type, RequestHandler<M> handler) {
         Invariants.check(handlers.put(type, handler) == null, "second handler of %s", type);
@@ -45,9 +38,10 @@ final class RequestDispatcher {
             incoming.refuse(new NotServed(Reason.DRAINING));
         } else if (handler == null) {
             incoming.refuse(new NotServed(Reason.UNSUPPORTED));
-        } else if (!tryHold(incoming)) {
-            incoming.refuse(new NotServed(Reason.OVERLOADED));
         } else {
+            if (incoming.memory() != null) {
+                holders.add(incoming);
+            }
             call(handler, request, incoming);
         }
     }
@@ -58,29 +52,16 @@ final class RequestDispatcher {
         handler.onRequest((M) request, responder);
     }
 
-    private boolean tryHold(IncomingRequest request) {
-        // The limits on requests in flight bound the tiny ones, which include all control messages.
-        if (request.bytes() <= MemoryBudget.TINY_BYTES) {
-            return true;
-        }
-        MemoryHold hold = budget.hold(MemoryPool.PEER_INPUT);
-        if (!hold.tryAdd(request.bytes())) {
-            budget.countRefusal(AdmissionMetrics.ShedReason.MEMORY);
-            return false;
-        }
-        holds.put(request, hold);
-        return true;
-    }
-
     void release(IncomingRequest request) {
-        MemoryHold hold = request.bytes() <= MemoryBudget.TINY_BYTES ? null : holds.remove(request);
-        if (hold != null) {
-            hold.release();
+        MemoryHold memory = request.memory();
+        if (memory != null) {
+            holders.remove(request);
+            memory.release();
         }
     }
 
     void releaseOverdue(long nowNanos) {
-        holds.keySet().stream()
+        holders.stream()
                 .filter(request -> nowNanos - request.deadlineNanos() > OVERTIME_NANOS)
                 .toList()
                 .forEach(this::release);

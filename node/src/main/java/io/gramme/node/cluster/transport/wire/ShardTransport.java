@@ -1,6 +1,9 @@
 package io.gramme.node.cluster.transport.wire;
 
 import io.gramme.node.base.admission.MemoryBudget;
+import io.gramme.node.base.admission.MemoryHold;
+import io.gramme.node.base.metrics.AdmissionMetrics.ShedReason;
+import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.base.metrics.TransportMetrics;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.transport.Failure;
@@ -49,8 +52,8 @@ final class ShardTransport implements Transport, Connection.Owner {
     private final ShardPorts ports;
     private final PendingRequests pending;
     private final PeerLog log;
-    private final RequestDispatcher dispatcher;
-    private final ReplyHandover handover = new ReplyHandover(this);
+    private final RequestDispatcher dispatcher = new RequestDispatcher();
+    private final ReplyHandover handover;
     private final Map<NodeId, PeerLink> links = new LinkedHashMap<>();
     private final Map<PeerAddress, PeerLink> addressLinks = new LinkedHashMap<>();
     private final Set<Connection> connections = new LinkedHashSet<>();
@@ -70,7 +73,7 @@ final class ShardTransport implements Transport, Connection.Owner {
         this.hello = hello;
         this.pending = new PendingRequests(nowMillis());
         this.log = new PeerLog(node.ports().clock());
-        this.dispatcher = new RequestDispatcher(memory());
+        this.handover = new ReplyHandover(this, memory());
         this.overloadedRefusal = ports.codec().encode(new NotServed(Reason.OVERLOADED));
     }
 
@@ -341,10 +344,15 @@ final class ShardTransport implements Transport, Connection.Owner {
         } else if (connection.handshake().lacksClusterId() && !request.allowedWithoutClusterId()) {
             sendReply(connection, id, new NotServed(Reason.NO_CLUSTER_ID));
         } else {
-
             ShardTransport serving = node.shardOf(request.partition());
-            IncomingRequest incoming = new IncomingRequest(serving, connection, id, budgetMillis, body.length());
-            if (serving == this) {
+            // One-way messages get no reply, and the limits on requests in flight bound the tiny ones.
+            boolean counts = id != 0 && body.length() > MemoryBudget.TINY_BYTES;
+            MemoryHold hold = counts ? memory().hold(MemoryPool.PEER_INPUT) : null;
+            IncomingRequest incoming = new IncomingRequest(serving, connection, id, budgetMillis, hold);
+            if (hold != null && !hold.tryAdd(body.length())) {
+                memory().countRefusal(ShedReason.MEMORY);
+                sendReply(connection, id, new NotServed(Reason.OVERLOADED));
+            } else if (serving == this) {
                 dispatcher.serve(request, incoming);
             } else {
                 serving.ports.executor().execute(() -> serving.serveFromOtherShard(request, incoming));

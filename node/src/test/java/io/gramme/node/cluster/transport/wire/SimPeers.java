@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.transport.wire;
 
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.metrics.TransportMetrics;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Transports without their nodes on one simulated network. Each reports its number as its clock. */
 final class SimPeers {
@@ -54,12 +56,17 @@ final class SimPeers {
         return new Peer(number, ClusterSecret.of("a secret", null), false);
     }
 
+    Peer startTwoShards(int number, MemoryBudget memory) {
+        return new Peer(number, ClusterSecret.of("a secret", null), false, 2, memory);
+    }
+
     /** Starts a peer that supports neither TLS nor protocol version 2. */
     Peer startFirstRelease(int number) {
         return new Peer(number, ClusterSecret.of("a secret", null), true);
     }
 
     final class Peer {
+        final List<SimExecutor> executors;
         final SimExecutor executor;
         final SimSockets sockets;
         final NodeTransport transport;
@@ -67,20 +74,29 @@ final class SimPeers {
         boolean isDead;
 
         Peer(int number, ClusterSecret secret, boolean firstRelease) {
+            this(number, secret, firstRelease, 1, MemoryBudget.unlimited(new SimClock(loop)));
+        }
+
+        private Peer(int number, ClusterSecret secret, boolean firstRelease, int shards, MemoryBudget memory) {
             String name = "n" + number;
-            executor = new SimExecutor(loop, name);
-            sockets = network.open(address(number), List.of(executor));
+            executors = IntStream.range(0, shards)
+                    .mapToObj(shard -> new SimExecutor(loop, name))
+                    .toList();
+            executor = executors.get(0);
+            sockets = network.open(address(number), List.copyOf(executors));
             SimClock clock = new SimClock(loop);
-            SimTransport.Loop shardLoop = new SimTransport.Loop(
-                    executor, new SimTimers(loop, executor, clock), network.nameLookup(executor), KryoCodec::new);
+            List<SimTransport.Loop> loops = executors.stream()
+                    .map(each -> new SimTransport.Loop(
+                            each, new SimTimers(loop, each, clock), network.nameLookup(each), KryoCodec::new))
+                    .toList();
             TransportMetrics metrics = new TransportMetrics() {
                 @Override
                 public void handshakeRefused(String verdict) {
                     refusals.add(verdict);
                 }
             };
-            SimTransport sim =
-                    new SimTransport(sockets, clock, random.fork(name + startCount++), List.of(shardLoop), metrics);
+            SimTransport sim = new SimTransport(sockets, clock, random.fork(name + startCount++), loops, metrics)
+                    .withMemory(memory);
             Hello hello = new Hello(
                     new ClusterId(1, 2),
                     new Hello.ProcessId(id(number), 1, startCount),
