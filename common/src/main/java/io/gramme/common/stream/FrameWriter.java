@@ -42,6 +42,11 @@ public final class FrameWriter {
      *     characters or outside ISO 8859-1, or more than 255 fields
      */
     public void write(Frame frame) {
+        write(frame, 0);
+    }
+
+    /** Appends the start of a frame. The caller must drain this writer, and then send the rest of the frame's body. */
+    public void write(Frame frame, int remainingBytes) {
         int start = end;
         end += 4;
         boolean complete = false;
@@ -55,7 +60,7 @@ public final class FrameWriter {
                 end = start;
             }
         }
-        int length = end - start - 4;
+        int length = end - start - 4 + remainingBytes;
         for (int i = 0; i < 4; i++) {
             bytes[start + i] = (byte) (length >>> (24 - 8 * i));
         }

@@ -16,6 +16,7 @@ import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.ReferenceCountUtil;
 import io.vertx.core.internal.ContextInternal;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -113,13 +114,23 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
 
     @Override
     public void send(byte[] bytes, int length) {
+        write(bytes, length);
+        serverContext.flush();
+    }
+
+    @Override
+    public void send(List<byte[]> parts) {
+        parts.forEach(part -> write(part, part.length));
+        serverContext.flush();
+    }
+
+    private void write(byte[] bytes, int length) {
         for (int offset = 0; offset < length; offset += CHUNK_BYTES) {
             int size = Math.min(CHUNK_BYTES, length - offset);
             ByteBuf buffer = channel.alloc().directBuffer(size);
             buffer.writeBytes(bytes, offset, size);
             serverContext.write(buffer, serverContext.voidPromise());
         }
-        serverContext.flush();
     }
 
     @Override

@@ -104,6 +104,11 @@ public interface Call {
      */
     void respond(int status, byte @Nullable [] body);
 
+    /** Like {@link #respond}, for a large body. */
+    default void respondInParts(int status, ResponseBody body) {
+        respond(status, body.join());
+    }
+
     /** Responds with an internal error after a handler has thrown, which is a bug. */
     void onInternalError(RuntimeException fault);
 }

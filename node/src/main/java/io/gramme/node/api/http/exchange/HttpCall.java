@@ -1,5 +1,6 @@
 package io.gramme.node.api.http.exchange;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -166,11 +167,21 @@ public record HttpCall(HttpServerRequest request, RequestGate.@Nullable Ports po
         if (body == null) {
             response().end();
         } else {
-            Future<Void> write = response()
-                    .end(BufferInternal.buffer(Unpooled.wrappedBuffer(EventSourceErrors.convert(request, body))));
-            if (!write.isComplete()) {
-                new UnsentOutput(this).count(write, body.length);
-            }
+            end(Unpooled.wrappedBuffer(EventSourceErrors.convert(request, body)));
+        }
+    }
+
+    @Override
+    public void respondInParts(int status, ResponseBody body) {
+        response().setStatusCode(status);
+        end(Unpooled.wrappedBuffer(body.parts().toArray(byte[][]::new)));
+    }
+
+    private void end(ByteBuf body) {
+        int bytes = body.readableBytes();
+        Future<Void> write = response().end(BufferInternal.buffer(body));
+        if (!write.isComplete()) {
+            new UnsentOutput(this).count(write, bytes);
         }
     }
 

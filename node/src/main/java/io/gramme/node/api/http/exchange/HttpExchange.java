@@ -341,7 +341,7 @@ public final class HttpExchange {
 
     public void json(int status, CharSequence type, JsonNode body) {
         call.setHeader(HttpHeaders.CONTENT_TYPE, type);
-        send(status, Json.bytes(body));
+        send(status, Json.body(body), null);
     }
 
     public void problem(Problem problem) {
@@ -354,15 +354,15 @@ public final class HttpExchange {
         call.setHeader(HttpHeaders.CONTENT_TYPE, Headers.PROBLEM_JSON);
         Problem forCopies = copyRisk().adjustOutcome(problem, header(Headers.SEQUENCE) != null);
         Problem reported = RepeatHeader.adjustOutcome(forCopies, method(), header(Headers.REPEAT));
-        send(problem.status(), Json.bytes(reported.document(operation(), path(), requestId)), problem);
+        send(problem.status(), Json.body(reported.document(operation(), path(), requestId)), problem);
     }
 
     /** @param body the body, which must not be modified afterwards, or {@code null} for none */
     public void send(int status, byte @Nullable [] body) {
-        send(status, body, null);
+        send(status, body == null ? null : ResponseBody.of(body), null);
     }
 
-    private void send(int status, byte @Nullable [] body, @Nullable Problem problem) {
+    private void send(int status, @Nullable ResponseBody body, @Nullable Problem problem) {
         releaseMemory();
         // Notify the observer even if the client has gone, because the request still took effect.
         ExchangeObserver current = observer;
@@ -380,13 +380,13 @@ public final class HttpExchange {
         }
         if (body == null || isHead()) {
             if (status != 204 && status != 304) {
-                call.setHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(body == null ? 0 : body.length));
+                call.setHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(body == null ? 0 : body.length()));
             }
             call.respond(status, null);
         } else {
-            caller.charge(body.length);
-            timing.countBytes(body.length);
-            call.respond(status, body);
+            caller.charge(body.length());
+            timing.countBytes(body.length());
+            body.sendTo(call, status);
         }
         long nowNanos = clock.monotonicNanos();
         metrics.responded(route, methodName(), status, nowNanos - startNanos);

@@ -97,6 +97,16 @@ public final class Json {
         }
     }
 
+    static ResponseBody body(JsonNode node) {
+        ResponseBody body = new ResponseBody();
+        try {
+            MAPPER.writeValue(body, node);
+        } catch (IOException e) {
+            throw new IllegalStateException("a JSON tree is always serializable", e);
+        }
+        return body;
+    }
+
     /** Returns a streaming parser whose offsets count characters. */
     static JsonParser parser(Reader text) throws IOException {
         return MAPPER.getFactory().createParser(text);

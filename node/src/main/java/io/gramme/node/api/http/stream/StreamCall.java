@@ -7,6 +7,7 @@ import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.ResponseBody;
 import io.gramme.node.base.admission.MemoryBudget;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -137,13 +138,25 @@ final class StreamCall implements Call {
     @Override
     public void respond(int status, byte @Nullable [] body) {
         byte[] bytes = body == null ? EMPTY : body;
-        if (bytes.length > MemoryBudget.TINY_BYTES && session.isFull()) {
+        sendOrRefuse(bytes.length, () -> send(status, responseFields, bytes));
+    }
+
+    @Override
+    public void respondInParts(int status, ResponseBody body) {
+        sendOrRefuse(body.length(), () -> {
+            session.respond(this, new Frame.Response(request.id(), status, responseFields, EMPTY), body);
+            finished = true;
+        });
+    }
+
+    private void sendOrRefuse(int bodyBytes, Runnable send) {
+        if (bodyBytes > MemoryBudget.TINY_BYTES && session.isFull()) {
             sendProblem(
                     Problem.of(503, "overloaded", "the client has not read the earlier responses on this stream yet"));
             return;
         }
         try {
-            send(status, responseFields, bytes);
+            send.run();
         } catch (IllegalArgumentException e) {
             sendProblem(Problem.of(
                     406,

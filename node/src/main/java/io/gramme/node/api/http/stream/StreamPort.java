@@ -1,5 +1,7 @@
 package io.gramme.node.api.http.stream;
 
+import java.util.List;
+
 /**
  * The connection that carries a client stream. It passes input to {@link StreamSession#onBytes}, and reports when it
  * becomes {@linkplain StreamSession#onWritable writable} again and when it is {@linkplain StreamSession#onClosed
@@ -8,6 +10,11 @@ package io.gramme.node.api.http.stream;
 public interface StreamPort {
     /** Sends the first {@code length} bytes. The caller may reuse the array after the call. */
     void send(byte[] bytes, int length);
+
+    /** Sends several arrays, with no other output between them. */
+    default void send(List<byte[]> parts) {
+        parts.forEach(part -> send(part, part.length));
+    }
 
     /** Returns the number of bytes still buffered because the client has not read them. */
     long unsentBytes();

@@ -5,6 +5,7 @@ import io.gramme.common.stream.Frame;
 import io.gramme.common.stream.FrameWriter;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RequestGate;
+import io.gramme.node.api.http.exchange.ResponseBody;
 import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.metrics.MemoryPool;
@@ -209,6 +210,23 @@ public final class StreamSession {
         if (out != null && out.length() > FLUSH_BYTES) {
             write(out);
             updateUnsentBytes(port.unsentBytes());
+        }
+    }
+
+    /** Sends a response at once, followed by the parts of its large body. */
+    void respond(StreamCall call, Frame.Response head, ResponseBody body) {
+        writer().write(head, body.length());
+        List<byte[]> parts = new ArrayList<>(body.parts());
+        parts.add(0, writer().drain());
+        remove(call);
+        if (!closed) {
+            writtenBytes += (long) parts.get(0).length + body.length();
+            try {
+                port.send(parts);
+                updateUnsentBytes(port.unsentBytes());
+            } catch (RuntimeException | OutOfMemoryError fault) {
+                onWriteFailure(fault);
+            }
         }
     }
 
