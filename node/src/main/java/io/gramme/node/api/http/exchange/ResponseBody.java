@@ -12,6 +12,9 @@ import java.util.List;
 public final class ResponseBody extends OutputStream {
     private static final int MAX_JOINED_BYTES = 8 << 20;
 
+    /** G1 cannot move an array of half a region or more. */
+    private static final int MAX_PART_BYTES = 64 << 10;
+
     private final List<byte[]> parts = new ArrayList<>(1);
     private int length;
 
@@ -28,7 +31,9 @@ public final class ResponseBody extends OutputStream {
 
     @Override
     public void write(byte[] bytes, int offset, int count) {
-        add(Arrays.copyOfRange(bytes, offset, offset + count));
+        for (int from = offset; from < offset + count; from += MAX_PART_BYTES) {
+            add(Arrays.copyOfRange(bytes, from, Math.min(from + MAX_PART_BYTES, offset + count)));
+        }
     }
 
     @Override
