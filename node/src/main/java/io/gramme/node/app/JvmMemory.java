@@ -1,23 +1,35 @@
 package io.gramme.node.app;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import io.gramme.node.cluster.transport.wire.TransportConfig;
 import java.lang.management.ManagementFactory;
 
 /** The memory limits of this JVM. */
-record JvmMemory(long heapBytes, long directBytes) {
+record JvmMemory(long heapBytes, long directBytes, int maxRecordBytes) {
+    /** A node may hold about ten copies of a record that it merges, sends and renders at the same time. */
+    private static final int RECORDS_PER_HEAP = 16;
+
+    /** Any node stores what a client may write on the largest heap, and its half holds the largest value. */
+    private static final int MIN_RECORD_BYTES = 17 << 20;
+
     static JvmMemory current() {
         long heap = Runtime.getRuntime().maxMemory();
-        long direct = maxDirectMemoryOption();
-        return new JvmMemory(heap, direct > 0 ? direct : heap);
+        long direct = option("MaxDirectMemorySize");
+        // Some collectors report less than -Xmx.
+        int record = maxRecordBytes(Math.max(heap, option("MaxHeapSize")));
+        return new JvmMemory(heap, direct > 0 ? direct : heap, record);
     }
 
-    /** Returns 0 if the option is not set or not known to this JVM; the limit then equals that of the heap. */
-    private static long maxDirectMemoryOption() {
+    static int maxRecordBytes(long heapBytes) {
+        long bytes = Math.max(MIN_RECORD_BYTES, heapBytes / RECORDS_PER_HEAP);
+        return (int) Math.min(bytes, TransportConfig.DEFAULTS.maxRecordBytes());
+    }
+
+    /** Returns 0 if the option is not set or not known to this JVM. */
+    private static long option(String name) {
         try {
             HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-            return jvm == null
-                    ? 0
-                    : Long.parseLong(jvm.getVMOption("MaxDirectMemorySize").getValue());
+            return jvm == null ? 0 : Long.parseLong(jvm.getVMOption(name).getValue());
         } catch (IllegalArgumentException e) {
             return 0;
         }

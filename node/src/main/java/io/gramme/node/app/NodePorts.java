@@ -38,7 +38,7 @@ import java.util.function.UnaryOperator;
  * @param memory limits the data that all shards hold for clients and peers
  * @param spans receives the spans of traced requests; {@link SpanSink#NONE} if tracing is off
  * @param supportedLevel the highest supported feature level; the simulator lowers it to model an older release
- * @param maxRecordBytes the largest record that can be stored and sent; the simulator lowers it
+ * @param maxRecordBytes the largest record that can be stored
  */
 public record NodePorts(
         Clock clock,

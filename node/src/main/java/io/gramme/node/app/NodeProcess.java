@@ -415,7 +415,7 @@ final class NodeProcess {
                 FeatureLevel.SUPPORTED,
                 traces == null ? SpanSink.NONE : traces.spans(),
                 ShardGuard.Probe.NONE,
-                TransportConfig.DEFAULTS.maxRecordBytes());
+                jvm.maxRecordBytes());
     }
 
     private NodeTransport transport(ClusterSecret secret, Hello hello, HandshakePolicy policy) {

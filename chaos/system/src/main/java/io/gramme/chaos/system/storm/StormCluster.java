@@ -162,7 +162,7 @@ final class StormCluster implements AutoCloseable {
         AtomicReference<RawAnswer> last = new AtomicReference<>();
         Await.until(
                 request.method() + " " + request.target() + " fails at " + node.name(), timeout, RETRY_MILLIS, () -> {
-                    requireRunning();
+                    requireRunning(node);
                     try {
                         last.set(nodes.exchange(node, request));
                         return isExpected.test(last.get().status()) ? "" : Responses.describe(last.get());
@@ -174,10 +174,12 @@ final class StormCluster implements AutoCloseable {
     }
 
     void requireRunning() {
-        for (RealNode node : nodes.nodes()) {
-            if (!node.isRunning()) {
-                throw new AssertionError(node.name() + " exited");
-            }
+        nodes.nodes().forEach(StormCluster::requireRunning);
+    }
+
+    private static void requireRunning(RealNode node) {
+        if (!node.isRunning()) {
+            throw new AssertionError(node.name() + " exited");
         }
     }
 

@@ -43,7 +43,7 @@ final class PatchCommit {
     private static final int RETRY_AFTER_MILLIS = 100;
     private static final int CHECK_RESULT_ONLY = Integer.MAX_VALUE;
     private static final String RECORD_TOO_LARGE = "with its removed elements and concurrent values, the document's"
-            + " record would exceed 16 MiB; read the document and put it again, or split it";
+            + " record would exceed 16 MiB (less with a small heap); read the document and put it again, or split it";
 
     private final List<PendingPatch> patches;
     /** The patch with the latest deadline. Its time limits the commit, and its trace shows the replicas. */

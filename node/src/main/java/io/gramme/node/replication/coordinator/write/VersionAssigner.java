@@ -199,7 +199,7 @@ final class VersionAssigner {
             case TOO_LARGE ->
                 Failures.refused(
                         Reason.VALUE_TOO_LARGE,
-                        "the key's values would exceed the largest record that this node's disk accepts (32 MiB, less on a small volume); resolve the key's siblings, or split the value across several keys",
+                        "the key's values would exceed the largest record that this node accepts (32 MiB, less with a small heap or volume); resolve the key's siblings, or split the value across several keys",
                         0,
                         route);
             case STOPPED, UNREADABLE -> Failures.refused(Reason.DRAINING, "the node is stopping", 0, route);
