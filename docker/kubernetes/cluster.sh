@@ -4,7 +4,8 @@
 
 # Address ranges that are reserved for documentation (RFC 5737).
 readonly NODE_IP=192.0.2.1 SERVICE_RANGE=198.51.100.0/24 POD_RANGE=203.0.113.0/24
-readonly VOLUMES=18
+# A volume is used only once, and all scenes together need more than 20.
+readonly VOLUMES=30
 
 background() { # PROGRAM ARGUMENTS...
   "$@" >"$work/logs/$1.log" 2>&1 </dev/null &
