@@ -270,13 +270,15 @@ public final class AsyncBucket<K, V> {
 
     /**
      * Performs a read-modify-write: reads the key, resolves its siblings, applies {@code change} and writes the result
-     * if the key is unchanged. Otherwise it starts again after a random pause, and fails with the outcome
-     * {@code NONE} after 100 tries or 30 seconds. One client's updates of a key take turns. The request timeout applies
-     * separately to each read and each write.
+     * if the key is unchanged. Otherwise it starts again after a random pause, so that a concurrent update is not
+     * overwritten. After 100 tries or 30 seconds, it fails with the outcome {@code NONE}. The request timeout applies
+     * separately to each read and each write. One client's updates of a key take turns, because all but one of those
+     * that run together would have to start again.
      *
-     * <p>During a failure, concurrent updates may become siblings. So does an update that cannot start again, because
-     * an attempt of its write got no response; in a last-writer-wins bucket, it fails with
-     * {@link PreconditionFailedException}. For a counter that stays exact through failures, use {@link Counters}.
+     * <p>During a failure, concurrent updates may become siblings. An update also becomes a sibling if it cannot start
+     * again, because an attempt of its write got no response. In a last-writer-wins bucket, such an update fails with
+     * {@link PreconditionFailedException} instead. For a counter that stays exact through failures, use
+     * {@link Counters}.
      *
      * <p>The update keeps the parts of the stored value that {@code change} cannot see: its metadata, the JSON fields
      * that the class of a {@linkplain Codec#json(Class) JSON codec} lacks, and its expiry time, unless the options set
@@ -304,7 +306,7 @@ public final class AsyncBucket<K, V> {
         return list(query, "", response -> mapper.apply(ValueDecoder.keys(response, this::decodeKey)));
     }
 
-    /** Like {@link #keyCodec}, but also lists the items of each collection whose key matches. Needs release 0.4.0. */
+    /** Like {@link #keys}, but also lists the items of each collection whose key matches. Needs release 0.4.0. */
     public CompletableFuture<KeyPage<ListedKey<K>>> keysAndItems(KeyQuery query) {
         Function<Json, ListedKey<K>> entryDecoder =
                 entry -> new ListedKey<>(decodeKey(entry), ValueDecoder.sortKey(entry));

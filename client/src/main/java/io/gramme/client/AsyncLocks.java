@@ -128,7 +128,7 @@ public final class AsyncLocks {
     }
 
     /**
-     * Lists one page of held locks. Like a {@linkplain AsyncStrongBucket#keyCodec list of keys}, it is not
+     * Lists one page of held locks. Like a {@linkplain AsyncStrongBucket#keys list of keys}, it is not
      * linearizable.
      */
     public CompletableFuture<KeyPage<LockHolder>> list(KeyQuery query) {

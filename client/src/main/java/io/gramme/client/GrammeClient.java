@@ -275,7 +275,10 @@ public final class GrammeClient implements AutoCloseable {
             return this;
         }
 
-        /** Makes nodes of other clusters refuse all requests. The default is the first cluster that responds. */
+        /**
+         * Sets the id of the cluster, as {@code gramme cluster status} shows it, so that nodes of other clusters refuse
+         * all requests. By default the client uses the id of the first cluster that responds.
+         */
         public Builder clusterId(String id) {
             clusterId = requireNonNull(id, "the cluster id is null").strip().toLowerCase(Locale.ROOT);
             return this;
@@ -288,9 +291,14 @@ public final class GrammeClient implements AutoCloseable {
         }
 
         /**
-         * Loads settings from a properties file, overriding earlier values. Each is named after its method, as in
-         * {@code token-file}, except for {@code endpoints}, {@code ca}, {@code cert} and {@code key}. Durations need a
-         * unit, as in {@code 500ms}. Relative paths are resolved against the file's directory.
+         * Loads settings from a properties file, overriding earlier values. The properties are {@code endpoints},
+         * {@code region}, {@code failover}, {@code cluster-id}, {@code zone}, {@code token} or {@code token-file},
+         * {@code ca}, {@code cert}, {@code key}, {@code request-timeout}, {@code attempt-timeout},
+         * {@code max-attempts}, {@code max-in-flight-per-node}, {@code max-pending} and {@code hedging}.
+         *
+         * <p>The property {@code ca} corresponds to {@link #trust}, and {@code cert} and {@code key} to
+         * {@link #certificate}. Durations need a unit, as in {@code 500ms}. Relative paths are resolved against the
+         * file's directory.
          *
          * @throws UncheckedIOException if a file cannot be read
          * @throws IllegalArgumentException if a property is unknown or its value is invalid
@@ -318,13 +326,18 @@ public final class GrammeClient implements AutoCloseable {
             return this;
         }
 
-        /** Sets the timeout of a request with its retries: 2 seconds by default, and at most 50 for a {@link Patch}. */
+        /**
+         * Sets the timeout of a whole request, including retries and backoff. The default is 2 seconds. A {@link Patch}
+         * ends after at most 50 seconds, even if the timeout is longer.
+         */
         public Builder requestTimeout(Duration timeout) {
             requestTimeout = timeout;
             return this;
         }
 
-        /** Sets how long to wait for a node before starting an attempt on another. The default is 1 second. */
+        /**
+         * Sets how long to wait for a node before starting another attempt on another node. The default is 1 second.
+         */
         public Builder attemptTimeout(Duration timeout) {
             attemptTimeout = timeout;
             return this;
@@ -348,15 +361,19 @@ public final class GrammeClient implements AutoCloseable {
             return this;
         }
 
-        /** Sets the number of unfinished requests, 4096 by default, beyond which {@link OverloadedException} occurs. */
+        /**
+         * Sets the maximum number of unfinished requests, including queued ones. The default is 4096. Further requests
+         * fail immediately with {@link OverloadedException}.
+         */
         public Builder maxPending(int requests) {
             maxPending = requests;
             return this;
         }
 
         /**
-         * Sets whether a late read or write is also sent to another node, and a stalled node is avoided early. At most
-         * 5% of requests are hedged. Enabled by default.
+         * Sets whether requests are hedged. A read or an unconditional write that takes much longer than similar
+         * requests is then also sent to another node, and a stalled node is avoided before the attempt timeout expires.
+         * At most 5% of requests are hedged. Enabled by default.
          */
         public Builder hedging(boolean enabled) {
             hedging = enabled;
@@ -380,8 +397,8 @@ public final class GrammeClient implements AutoCloseable {
          * Reads the access token from a file. The client follows a change of the file within a second, and keeps the
          * last token while the file is missing or empty.
          *
-         * @throws UncheckedIOException if the file cannot be read now
-         *
+         * @param file the file, which is read immediately
+         * @throws UncheckedIOException if the file cannot be read
          */
         public Builder tokenFile(Path file) {
             try {

@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  * Executes one logical request: its first attempt, hedges, backoff, and retries on other nodes.
  *
  * <p>An attempt that is rejected or gets no response is retried on another node, within the attempt limit, the retry
- * budget and the deadline. One that exceeds the {@linkplain Hedging hedge delay} or the attempt timeout is not cancelled,
- * but gets a parallel attempt if one is allowed. All attempts of a write share one idempotency key.
+ * budget and the deadline. An attempt that exceeds the {@linkplain Hedging hedge delay} or the attempt timeout gets a
+ * parallel attempt if one is allowed. It is not cancelled: if all nodes were slow, cancelling nearly finished attempts
+ * would let no request complete. All attempts of a write share one idempotency key, so that it remains one write
+ * however many nodes execute it.
  *
  * <p>The first non-retryable response wins, but no attempt of a write may be applied after the caller's next write. An
  * attempt whose {@linkplain StartTimes start time} has passed is therefore replaced by the next, and its response is
