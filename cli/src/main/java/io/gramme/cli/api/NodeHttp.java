@@ -247,7 +247,7 @@ public final class NodeHttp {
         UNREACHABLE
     }
 
-    /** The request carries no token. */
+    /** Asks whether the node at an address belongs to the given cluster. The request carries no token. */
     Affiliation probe(URI baseUri, String cluster) {
         NodeHttp anonymous = new NodeHttp(timeout, credentials.withToken(null), order, readTimeouts);
         anonymous.socketFactory = baseUri.getScheme().equals("https") ? socketFactory() : null;

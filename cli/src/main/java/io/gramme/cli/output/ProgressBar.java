@@ -23,7 +23,7 @@ public final class ProgressBar implements AutoCloseable {
     private static final long NOTE_MILLIS = 60_000;
     private static final long MIN_RATE_NANOS = 1_000_000_000L;
 
-    /** The rate is that of the last one to two such periods. */
+    /** The rate is that of the last one to two such periods, so that the skipped part of a resumed job drops out. */
     private static final long RATE_PERIOD_NANOS = 20_000_000_000L;
 
     private final Console console;

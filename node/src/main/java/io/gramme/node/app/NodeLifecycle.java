@@ -103,7 +103,7 @@ final class NodeLifecycle {
                 parts.activation().activate(() -> node.publisher().setWriteBlock(WriteBlock.RESTORED, false));
             }
         });
-        // The event loops are already running. This may raise the node.identity(), so the listener must be set first.
+        // The event loops are already running. This may raise the identity, so the listener must be set first.
         node.shards.trust().start();
         parts.activation().attach(node.shards.all(), this::actorIdentity, engine -> {
             fromSnapshot = engine.wasRestored();

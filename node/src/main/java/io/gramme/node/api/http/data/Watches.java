@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * watch polls at intervals that grow to one second.
  */
 public final class Watches {
-    /** Per event loop; a bucket that is alone gets 1,024. Watches beyond a bucket's share are served as plain reads. */
+    /**
+     * The maximum number of concurrent watches per event loop, of which a bucket that is alone gets 1,024. Watches
+     * beyond a bucket's share are served as plain reads.
+     */
     static final int MAX_WATCHES = 1_280;
     /** The longest wait; shorter than the idle timeout of connections. */
     public static final int MAX_WAIT_SECONDS = 60;

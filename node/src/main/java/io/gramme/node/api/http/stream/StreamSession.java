@@ -32,7 +32,10 @@ public final class StreamSession {
     /** Output is passed to the connection at this size, without waiting for the end of the event loop iteration. */
     private static final int FLUSH_BYTES = 128 << 10;
 
-    /** No event reports when a small backlog has been sent. */
+    /**
+     * The interval at which unsent output is measured again, because no event reports when a small backlog has been
+     * sent.
+     */
     private static final long RECHECK_MILLIS = 50;
 
     /** The grace period on shutdown, so that requests already sent get an error instead of a closed connection. */

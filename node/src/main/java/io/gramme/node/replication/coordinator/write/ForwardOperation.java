@@ -381,7 +381,7 @@ public final class ForwardOperation {
             finish(result);
         }
 
-        /** The node gets another turn, in case no other accepts the write. */
+        /** Moves on from a hedged attempt. Its node gets another turn, in case no other accepts the write. */
         private void onReplaced() {
             if (!failedOver) {
                 localWrites.forwardDelays.onHedged();

@@ -208,7 +208,10 @@ public final class Engine {
         return skippedDamage;
     }
 
-    /** Clears both markers once the generation is durably raised, which a peer can make happen twice. Blocks. */
+    /**
+     * Clears the markers of a restore and of skipped damage once the generation is durably raised, which a peer can
+     * make happen twice. Blocks.
+     */
     public void clearMarkers() throws IOException {
         DamageMarker.delete(ports.files());
         skippedDamage = false;
@@ -296,7 +299,10 @@ public final class Engine {
         compact(Compactor.Goal.RECLAIM, listener);
     }
 
-    /** Like {@link #compact}, and also rewrites mostly live segments, packs all, and updates the size metrics. */
+    /**
+     * Like {@link #compact}, and also rewrites the segments that are mostly live. It then packs all segments, if this
+     * node packs any, and updates the size metrics.
+     */
     public void compactThoroughly(CompactionListener listener) {
         CompactionListener measuring = (segments, bytes) ->
                 StorageSizeCollector.start(context, shards, () -> listener.onCompacted(segments, bytes));

@@ -172,7 +172,10 @@ final class EngineContext {
         return wasOutOfSpace(Long.MAX_VALUE);
     }
 
-    /** The same, also if only {@code freeBytes} were free before the failed write's cleanup. */
+    /**
+     * Whether a lack of space explains a failed write, either now or with the {@code freeBytes} that were free before
+     * the write's cleanup.
+     */
     boolean wasOutOfSpace(long freeBytes) {
         try {
             Files.Space space = ports.files().space();
