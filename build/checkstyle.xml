@@ -6,8 +6,12 @@
   <module name="SuppressionFilter">
     <property name="file" value="${checkstyle.suppressions.file}"/>
   </module>
-  <module name="FileLength">
-    <property name="max" value="500"/>
+  <!-- Counts the lines that start with code. FileLength would also count comments, which authors then shorten. -->
+  <module name="RegexpSingleline">
+    <property name="id" value="fileLength"/>
+    <property name="format" value="^(?!import |package )\s*+(?!/\*|\*|//)\S"/>
+    <property name="maximum" value="500"/>
+    <property name="message" value="The file has more than 500 lines of code: split it by job."/>
     <property name="fileExtensions" value="java"/>
   </module>
   <module name="RegexpSingleline">

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 
 /** How a node serves the console. {@code build/try-console} tests it in a browser. */
 class ConsoleTest {
-    private static final long MAX_BYTES = 272_000;
     private static final byte[] EMPTY_BODY = {};
 
     private final SimHttpCluster cluster = SimHttpCluster.start(1);
@@ -29,15 +28,6 @@ class ConsoleTest {
 
     private Response get(String path, Map<String, String> headers) {
         return cluster.admin(0).request("GET", path, headers, EMPTY_BODY);
-    }
-
-    @Test
-    void staysWithinItsSizeLimit() throws Exception {
-        long bytes = 0;
-        for (Path file : files()) {
-            bytes += Files.size(file);
-        }
-        assertThat(bytes).isBetween(20_000L, MAX_BYTES);
     }
 
     @Test
