@@ -47,10 +47,20 @@ public final class CoverageCounts {
         return counts.getOrDefault(event, 0L);
     }
 
+    /** The counts of the events that have occurred. */
+    public synchronized Map<CoverageEvent, Long> snapshot() {
+        return Map.copyOf(counts);
+    }
+
     /** Adds the counts of another run. */
     public synchronized void add(CoverageCounts other) {
-        other.counts.forEach((event, count) -> counts.merge(event, count, Long::sum));
+        addEvents(other.counts);
         pairs.add(other.dimensions());
+    }
+
+    /** Adds the recorded counts of a run, without its pairs of features and faults. */
+    public synchronized void addEvents(Map<CoverageEvent, Long> events) {
+        events.forEach((event, count) -> counts.merge(event, count, Long::sum));
     }
 
     private Set<CoverageDimension> dimensions() {

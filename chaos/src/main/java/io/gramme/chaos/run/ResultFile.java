@@ -1,5 +1,7 @@
 package io.gramme.chaos.run;
 
+import io.gramme.chaos.reach.CoverageCounts;
+import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.chaos.sim.Verdict;
 import java.io.IOException;
 import java.io.Writer;
@@ -9,16 +11,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Records one verdict per seed in ascending order, so that an interrupted run can resume. The content depends only on
- * the scenario, the number of operations and the code.
+ * the scenario, the number of operations and the code. Each line includes the seed's coverage, so that a resumed batch is
+ * judged as a whole.
  */
 final class ResultFile implements AutoCloseable {
     private static final String PROBLEM_SEPARATOR = " | ";
-    private static final int FIELD_COUNT = 6;
+    private static final int FIELD_COUNT = 7;
 
     private final Writer writer;
 
@@ -45,25 +51,26 @@ final class ResultFile implements AutoCloseable {
     }
 
     private static String header(SimOptions options) throws IOException {
-        return title(options) + "\nseed verdict trace events virtual-ms problems\n";
+        return title(options) + "\nseed verdict trace events virtual-ms coverage problems\n";
     }
 
     /** Includes a hash of the plan, because a later failure may replace its file. */
     private static String title(SimOptions options) throws IOException {
         String plan = options.planFile();
         return options.description()
+                + ", commit " + System.getProperty("gramme.commit", "unknown")
                 + (plan == null
                         ? ""
                         : ", hash " + Integer.toHexString(Arrays.hashCode(Files.readAllBytes(Path.of(plan)))));
     }
 
     /**
-     * Adds the verdicts in the file to the report, and returns the first seed that is not in it. Removes an incomplete
-     * last line or header, which a full disk or a power cut leaves.
+     * Adds the verdicts in the file to the report and the coverage, and returns the first seed that is not in it. Removes
+     * an incomplete last line or header, which a full disk or a power cut leaves.
      *
      * @throws SimOptions.UsageException if the file belongs to a different run
      */
-    static long resume(@Nullable Path file, SimOptions options, BatchReport report)
+    static long resume(@Nullable Path file, SimOptions options, BatchReport report, @Nullable CoverageCounts coverage)
             throws IOException, SimOptions.UsageException {
         if (file == null || !options.output().resume() || !Files.exists(file)) {
             return options.firstSeed();
@@ -89,9 +96,30 @@ final class ResultFile implements AutoCloseable {
                 String problems = fields[FIELD_COUNT - 1] + PROBLEM_SEPARATOR;
                 boolean passed = fields[1].equals("green");
                 report.add(next++, passed ? null : problems.substring(0, problems.indexOf(PROBLEM_SEPARATOR)));
+                if (coverage != null) {
+                    coverage.addEvents(parseCoverage(fields[FIELD_COUNT - 2]));
+                }
             }
         }
         return next;
+    }
+
+    /** Lists the count of each event in the order of their declaration, and leaves out zeros. */
+    private static String formatCoverage(Map<CoverageEvent, Long> counts) {
+        return Arrays.stream(CoverageEvent.values())
+                .map(event -> counts.containsKey(event) ? String.valueOf(counts.get(event)) : "")
+                .collect(Collectors.joining(","));
+    }
+
+    private static Map<CoverageEvent, Long> parseCoverage(String text) {
+        Map<CoverageEvent, Long> counts = new EnumMap<>(CoverageEvent.class);
+        String[] numbers = text.split(",", -1);
+        for (int i = 0; i < numbers.length; i++) {
+            if (!numbers[i].isEmpty()) {
+                counts.put(CoverageEvent.values()[i], Long.parseLong(numbers[i]));
+            }
+        }
+        return counts;
     }
 
     private static void truncate(Path file, long bytes) throws IOException {
@@ -103,12 +131,13 @@ final class ResultFile implements AutoCloseable {
     void add(long seed, Verdict verdict) throws IOException {
         writeLine(String.format(
                 Locale.ROOT,
-                "%d %s %s %d %d %s",
+                "%d %s %s %d %d %s %s",
                 seed,
                 verdict.passed() ? "green" : "RED",
                 verdict.traceHash(),
                 verdict.events(),
                 verdict.virtualMillis(),
+                formatCoverage(verdict.coverage()),
                 String.join(PROBLEM_SEPARATOR, verdict.problems()).replace('\n', ' ')));
     }
 

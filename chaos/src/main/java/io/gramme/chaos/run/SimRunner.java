@@ -59,7 +59,7 @@ final class SimRunner {
     }
 
     private long runBatch(@Nullable Path file) throws IOException, SimOptions.UsageException {
-        long firstSeed = ResultFile.resume(file, options, report);
+        long firstSeed = ResultFile.resume(file, options, report, scenario.coverage());
         long earlierFailures = report.failures();
         Duration cpuAtStart = processCpu();
         if (firstSeed > options.firstSeed()) {
@@ -77,9 +77,9 @@ final class SimRunner {
                 String summary = summary(firstSeed);
                 results.writeLine(summary);
                 out.println(summary);
-                checkCoverage();
             }
         }
+        checkCoverage();
         Duration cpuPerSeed = seedCount == 0
                 ? Duration.ZERO
                 : processCpu().minus(cpuAtStart).minus(shrinkingCpu).dividedBy(seedCount);
@@ -92,7 +92,7 @@ final class SimRunner {
         return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
-    /** Counts insufficient coverage as a failure. */
+    /** Counts insufficient coverage of the whole batch, including its resumed part, as a failure. */
     private void checkCoverage() {
         CoverageCounts coverage = scenario.coverage();
         if (coverage == null) {
@@ -101,10 +101,10 @@ final class SimRunner {
         out.println("coverage of these seeds:");
         coverage.lines().forEach(out::println);
         if (seedCount > 1) {
-            out.println("features and faults that no seed combined:");
+            out.println("features and faults that no seed of this invocation combined:");
             coverage.missingPairs().forEach(line -> out.println("  " + line));
         }
-        List<String> missing = coverage.rareEvents(seedCount);
+        List<String> missing = coverage.rareEvents(options.lastSeed() - options.firstSeed() + 1);
         missing.forEach(line -> out.println("insufficient coverage: " + line));
         failures += missing.size();
     }

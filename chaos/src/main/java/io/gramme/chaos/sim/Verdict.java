@@ -1,6 +1,8 @@
 package io.gramme.chaos.sim;
 
+import io.gramme.chaos.reach.CoverageEvent;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The result of one run.
@@ -9,8 +11,15 @@ import java.util.List;
  * @param traceHash the hash of the trace, which is equal for identical runs
  * @param events the number of events executed
  * @param virtualMillis the elapsed virtual time
+ * @param coverage how often the run reached each coverage event
  */
-public record Verdict(List<String> problems, String traceHash, long events, long virtualMillis) {
+public record Verdict(
+        List<String> problems, String traceHash, long events, long virtualMillis, Map<CoverageEvent, Long> coverage) {
+    /** The result of a run that counts no coverage. */
+    public Verdict(List<String> problems, String traceHash, long events, long virtualMillis) {
+        this(problems, traceHash, events, virtualMillis, Map.of());
+    }
+
     public boolean passed() {
         return problems.isEmpty();
     }

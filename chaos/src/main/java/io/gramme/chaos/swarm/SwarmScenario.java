@@ -98,7 +98,8 @@ public final class SwarmScenario implements PlannedScenario {
         if (plan.losesNodes() && problems.isEmpty()) {
             coverage.report(CoverageDimension.LOST_NODES);
         }
-        coverageCounts.add(coverage.finish(run.cluster()));
+        CoverageCounts counts = coverage.finish(run.cluster());
+        coverageCounts.add(counts);
         if (statistics != null) {
             RING_EVENTS.forEach(event -> statistics.add(event.text(), coverage.countOf(event)));
             statistics.add(
@@ -117,7 +118,8 @@ public final class SwarmScenario implements PlannedScenario {
                 problems,
                 trace.hashText(),
                 run.simulation().loop().steps(),
-                run.simulation().loop().nowNanos() / 1_000_000);
+                run.simulation().loop().nowNanos() / 1_000_000,
+                counts.snapshot());
     }
 
     private static String topFrames(Throwable failure) {

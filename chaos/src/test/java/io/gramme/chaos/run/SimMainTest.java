@@ -37,7 +37,7 @@ class SimMainTest {
         assertThat(exitCode).isZero();
         List<String> lines = Files.readAllLines(results);
         assertThat(lines).hasSize(6);
-        assertThat(lines.get(2)).startsWith("3 green ");
+        assertThat(lines.get(2)).startsWith("3 green ").as("coverage").containsPattern(",[1-9][0-9]*,");
         assertThat(lines.get(5)).contains("seeds 3..5", "0 failed");
         assertThat(output()).startsWith(lines.get(5));
     }

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gramme.chaos.reach.CoverageCounts;
+import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.chaos.sim.Scenario;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.chaos.sim.Verdict;
 import io.gramme.chaos.swarm.PlannedScenario;
@@ -15,8 +18,10 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -104,6 +109,37 @@ class SimRunnerTest {
     }
 
     @Test
+    void refusesToResumeTheResultsOfAnotherCommit() throws Exception {
+        String[] arguments = {
+            "--seed", "1", "--results", directory.resolve("results.txt").toString(), "--resume"
+        };
+        System.setProperty("gramme.commit", "0123456789");
+        try {
+            run(arguments);
+        } finally {
+            System.clearProperty("gramme.commit");
+        }
+
+        assertThatThrownBy(() -> run(arguments)).hasMessageContaining("does not begin with");
+    }
+
+    @Test
+    void judgesTheCoverageOfAResumedBatchAsAWhole() throws Exception {
+        for (long count : List.of(CoverageCounts.MIN_PER_THOUSAND - 1, CoverageCounts.MIN_PER_THOUSAND)) {
+            String results = directory.resolve(count + ".txt").toString();
+            long expectedFailures = CoverageCounts.MIN_PER_THOUSAND - count;
+            assertThat(run(new EarlyEvent(count), "--seeds", "1..600", "--results", results))
+                    .isZero();
+
+            // The second time, no seed is left to run.
+            for (int i = 0; i < 2; i++) {
+                assertThat(run(new EarlyEvent(count), "--seeds", "1..1000", "--results", results, "--resume"))
+                        .isEqualTo(expectedFailures);
+            }
+        }
+    }
+
+    @Test
     void refusesToResumeTheResultsOfAReplacedPlan() throws Exception {
         Path plan = Files.writeString(directory.resolve("a.plan"), "first");
         String results = directory.resolve("results.txt").toString();
@@ -156,11 +192,36 @@ class SimRunnerTest {
     }
 
     private long run(String... arguments) throws IOException, SimOptions.UsageException {
-        return new SimRunner(new FixedVerdicts(), SimOptions.parse(List.of(arguments), "fixed"), out).run();
+        return run(new FixedVerdicts(), arguments);
+    }
+
+    private long run(Scenario scenario, String... arguments) throws SimOptions.UsageException {
+        return new SimRunner(scenario, SimOptions.parse(List.of(arguments), "fixed"), out).run();
     }
 
     private String output() {
         return printed.toString(StandardCharsets.UTF_8);
+    }
+
+    /** Requires one coverage event, which only the first seed reaches, {@code count} times. */
+    private record EarlyEvent(long count, CoverageCounts coverage) implements Scenario {
+        private static final CoverageEvent EVENT = CoverageEvent.PLAN_COMMITTED;
+
+        EarlyEvent(long count) {
+            this(count, new CoverageCounts(EnumSet.complementOf(EnumSet.of(EVENT))));
+        }
+
+        @Override
+        public String name() {
+            return "fixed";
+        }
+
+        @Override
+        public Verdict run(long seed, int operations, Trace trace) {
+            Map<CoverageEvent, Long> events = seed == 1 ? Map.of(EVENT, count) : Map.of();
+            coverage.addEvents(events);
+            return new Verdict(List.of(), "hash", 1, 1, events);
+        }
     }
 
     /** Fails for one seed, without starting a cluster. */
