@@ -20,15 +20,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Three separated nodes each accept as many siblings of one key as they may. Then they meet. */
-@Tag("slow")
+@Timeout(900)
 class LargeKeyIT {
     private static final String KEY = "/v1/kv/siblings/large";
     private static final int READERS = 9;
 
     @Test
-    @Timeout(900)
-    void smallNodesReadAndDeleteTheLargestKey() throws Exception {
+    void theSmallestNodesReadAndDeleteTheirLargestKey() throws Exception {
         check(512, 8);
+    }
+
+    @Test
+    @Tag("slow")
+    void nodesWithOneGibReadAndDeleteTheLargestKey() throws Exception {
         check(1024, 16);
     }
 
