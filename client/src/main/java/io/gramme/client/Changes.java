@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A feed delivers states, not history: after a plain key, item or document changes, its state at that time or later
  * is delivered at least once. Quick changes may be coalesced, events may repeat, and different keys have no order.
- * Strong keys and locks are absent.
+ * Strong keys are included only with {@link ChangeOptions#withStrong}.
  *
  * <p>When its node fails, the feed continues at another node, and it keeps trying for as long as none is available.
  * Reading throws a {@link GrammeException} only if the feed cannot continue, after the pages received before:
