@@ -5,7 +5,7 @@
 install_if_missing() { # PROGRAM PACKAGE
   if [ "$(id -u)" = 0 ] && ! command -v "$1" >/dev/null && command -v apt-get >/dev/null; then
     { apt-get update && RUNLEVEL=1 DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "$2"; } >/dev/null ||
-      echo "could not install $2; the checks that need it will be skipped" >&2
+      echo "could not install $2; the checks that need it cannot run" >&2
   fi
 }
 

@@ -63,9 +63,6 @@ final class HostsRun {
                 title,
                 cluster.bootstrap(() -> plaintextCheck.start(nodes.get(1))).toMillis() / 1e3);
         proxies.start(cluster);
-        if (proxies.addresses().isEmpty()) {
-            System.err.println("SKIPPED: neither nginx nor HAProxy is installed; nothing goes through a proxy");
-        }
         try (Applications applications = new Applications(cluster, proxies)) {
             warmUp(applications);
             boolean isIpv6 = title.contains("IPv6");

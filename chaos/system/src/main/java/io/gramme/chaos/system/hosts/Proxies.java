@@ -48,26 +48,18 @@ final class Proxies {
                         "--force",
                         "--to",
                         host.directory().toString()));
-        if (isInstalled("nginx")) {
-            Path file = write("nginx.conf", nginxConfig(nodes));
-            processes.add(host.start("nginx.log", List.of(), List.of("nginx", "-c", file.toString(), "-e", "stderr")));
-            addresses.add(URI.create("https://" + host.name + ':' + NGINX_PORT));
-        }
-        if (isInstalled("haproxy")) {
-            Path file = write("haproxy.cfg", haproxyConfig(nodes, cluster.caCertificate()));
-            processes.add(host.start("haproxy.log", List.of(), List.of("haproxy", "-db", "-f", file.toString())));
-            addresses.add(URI.create("https://" + host.name + ':' + HAPROXY_PORT));
-        }
+        Path nginx = write("nginx.conf", nginxConfig(nodes));
+        processes.add(host.start("nginx.log", List.of(), List.of("nginx", "-c", nginx.toString(), "-e", "stderr")));
+        addresses.add(URI.create("https://" + host.name + ':' + NGINX_PORT));
+        Path haproxy = write("haproxy.cfg", haproxyConfig(nodes, cluster.caCertificate()));
+        processes.add(host.start("haproxy.log", List.of(), List.of("haproxy", "-db", "-f", haproxy.toString())));
+        addresses.add(URI.create("https://" + host.name + ':' + HAPROXY_PORT));
     }
 
     void stop() {
         processes.forEach(Process::destroy);
         processes.forEach(process -> process.onExit().join());
         processes.clear();
-    }
-
-    private static boolean isInstalled(String program) {
-        return Files.isExecutable(Path.of("/usr/sbin", program));
     }
 
     private Path write(String name, String text) {

@@ -60,7 +60,7 @@ final class Applications implements AutoCloseable {
                 .build();
         this.olderSdk = loadSdk(olderRelease);
         this.olderClient = createClient(olderSdk, attemptTimeout, requestTimeout);
-        int perSecondEach = options.requestsPerSecond() / (Haproxy.isInstalled() ? 3 : 2);
+        int perSecondEach = options.requestsPerSecond() / 3;
         add("SDK", new GapTracker(new SdkClient(client)), "by-the-sdk", perSecondEach);
         add("SDK of the older release", new GapTracker(olderClient), OLDER_BUCKET, perSecondEach);
     }

@@ -22,10 +22,6 @@ final class Haproxy implements AutoCloseable {
         this.address = address;
     }
 
-    static boolean isInstalled() {
-        return Files.isExecutable(PROGRAM);
-    }
-
     static Haproxy start(RealCluster cluster) {
         int port = cluster.freePort();
         Path file = cluster.directory().resolve("haproxy.cfg");

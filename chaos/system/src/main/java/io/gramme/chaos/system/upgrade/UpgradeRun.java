@@ -78,19 +78,11 @@ final class UpgradeRun implements AutoCloseable {
         documents.write();
         indexes.write();
         log("wrote %d keys", options.keys());
-        Haproxy proxy = Haproxy.isInstalled() ? Haproxy.start(cluster) : null;
-        try (Applications apps = new Applications(cluster, options, releases.older)) {
+        try (Haproxy proxy = Haproxy.start(cluster);
+                Applications apps = new Applications(cluster, options, releases.older)) {
             applications = apps;
-            if (proxy == null) {
-                System.err.println("SKIPPED: HAProxy is not installed; nothing goes through a proxy");
-            } else {
-                apps.addProxyApplication(proxy, options.requestsPerSecond());
-            }
+            apps.addProxyApplication(proxy, options.requestsPerSecond());
             run(apps);
-        } finally {
-            if (proxy != null) {
-                proxy.close();
-            }
         }
         System.out.println();
         System.out.println("| step | client | requests | failed | p50, p99 ms | longest gap ms | errors |");
