@@ -1,14 +1,16 @@
 # shellcheck shell=bash disable=SC2154 # .ci/system sets $directory, $commit and $all
 # The verdicts of .ci/system. They are kept in $directory/verdicts.tsv, which has one row per check and is all that another
 # machine needs to continue a run. A verdict is pending, unfinished, passed, failed or skipped. The seconds of a check that
-# was interrupted are the sum of its parts, and its failures include those before it was repeated.
+# was interrupted are the sum of its parts. Its failures and interruptions are counted, so that a later pass hides neither
+# a race nor a hang.
 
-readonly VERDICTS_HEADER=$'check\tcommit\tverdict\tseconds\tfailures'
-declare -A verdict seconds failures
+readonly VERDICTS_HEADER=$'check\tcommit\tverdict\tseconds\tfailures\tinterruptions' CHECK_NAME='[a-z0-9][a-z0-9.-]*'
+declare -A verdict seconds failures interruptions
 
 load_verdicts() {
   local file=$directory/verdicts.tsv line
-  local row=$'^([a-z0-9.-]+)\t([0-9a-f]{40,})\t(pending|unfinished|passed|failed|skipped)\t(0|[1-9][0-9]*)\t(0|[1-9][0-9]*)$'
+  local number=$'\t(0|[1-9][0-9]*)'
+  local row="^($CHECK_NAME)"$'\t([0-9a-f]{40,})\t(pending|unfinished|passed|failed|skipped)'"$number$number$number\$"
   if [ ! -f "$file" ]; then
     [ -z "$(ls -A "$directory")" ] || refuse "$directory is not empty and has no verdicts.tsv; choose another --directory"
     echo "$VERDICTS_HEADER" >"$file"
@@ -20,7 +22,7 @@ load_verdicts() {
     set -- "${BASH_REMATCH[@]:1}"
     [ "$2" = "$commit" ] || refuse "$file has the verdicts of commit ${2:0:10}, not of ${commit:0:10}." \
       "Continue that run with --commit ${2:0:10}. To start a new run, choose another --directory, or delete this one."
-    verdict[$1]=$3 seconds[$1]=$4 failures[$1]=$5
+    verdict[$1]=$3 seconds[$1]=$4 failures[$1]=$5 interruptions[$1]=$6
   done <"$file"
 }
 
@@ -30,7 +32,8 @@ write_verdicts() {
   {
     echo "$VERDICTS_HEADER"
     for name in "${all[@]}"; do
-      printf '%s\t%s\t%s\t%d\t%d\n' "$name" "$commit" "${verdict[$name]}" "${seconds[$name]}" "${failures[$name]}"
+      printf '%s\t%s\t%s\t%d\t%d\t%d\n' "$name" "$commit" "${verdict[$name]}" "${seconds[$name]}" "${failures[$name]}" \
+        "${interruptions[$name]}"
     done
   } >"$file.new"
   sync "$file.new"
@@ -40,7 +43,7 @@ write_verdicts() {
 add_pending_verdicts() {
   local name
   for name in "${all[@]}"; do
-    if [ -z "${verdict[$name]:-}" ]; then verdict[$name]=pending seconds[$name]=0 failures[$name]=0; fi
+    if [ -z "${verdict[$name]:-}" ]; then verdict[$name]=pending seconds[$name]=0 failures[$name]=0 interruptions[$name]=0; fi
   done
   write_verdicts
 }
@@ -58,6 +61,7 @@ print_verdicts() { # NAME...
     result=${verdict[$name]}
     if [ "$result" != passed ]; then result=${result^^} status=1; fi
     if [ "$result" != FAILED ] && [ "${failures[$name]}" != 0 ]; then result+="; earlier failures: ${failures[$name]}"; fi
+    if [ "${interruptions[$name]}" != 0 ]; then result+="; interruptions: ${interruptions[$name]}"; fi
     printf '%-15s%6d s  %s\n' "$name" "${seconds[$name]}" "$result"
   done
   return "$status"

@@ -47,6 +47,16 @@ final class Orphans {
     private static final Pattern CHAOS_COMMAND =
             Pattern.compile("(?m)(?<=\\./chaos/run |:-}\" = )[a-z][a-z0-9-]*|(?<=^  )[a-z][a-z0-9-]*(?=\\))");
 
+    private static final Pattern SWITCH = Pattern.compile("Boolean\\.getBoolean\\(\"([^\"]+)\"");
+
+    /** Scripts that run further tests with these arguments. */
+    private static final List<String> MODES = List.of(
+            "client/conformance/run --mutations",
+            "client/python/check --all",
+            "client/typescript/check --all",
+            "bench/check gramme",
+            "bench/check others");
+
     /** The harness of mutations runs this class, to see a test fail. */
     private static final String FIXTURE = "chaos/src/test/java/io/gramme/chaos/mutation/AlwaysFails.java";
 
@@ -104,7 +114,7 @@ final class Orphans {
             case "DisabledOnOs" -> !annotation.arguments().contains("LINUX");
             case "EnabledIfSystemProperty", "EnabledIfEnvironmentVariable" -> {
                 String variable = annotation.arguments().replaceFirst(".*named = \"([^\"]+)\".*", "$1");
-                yield commands.has(topClass) && commands.text().contains(variable + "=");
+                yield commands.runsWith(topClass, variable);
             }
             default -> !annotation.name().matches("(Enabled|Disabled).*|ArchIgnore");
         };
@@ -112,6 +122,9 @@ final class Orphans {
 
     private void checkFile(String path, String text, Set<String> found) {
         if (path.endsWith(".java")) {
+            if (path.contains("/src/test/")) {
+                checkSwitches(path, text, found);
+            }
             return;
         }
         boolean isOtherTest = OTHER_TEST_NAME.matcher(path).matches()
@@ -125,9 +138,19 @@ final class Orphans {
         }
         if (CHECK_SCRIPT.matcher(path).matches()
                 && CheckCommands.isScript(text)
-                && !commands.scripts().contains(path)) {
+                && !commands.byScript().containsKey(path)) {
             found.add(path + ": no check runs this script");
         }
+    }
+
+    /** A switch that turns on more cases must be set by a check. Others only rewrite the expected output. */
+    private void checkSwitches(String path, String text, Set<String> found) {
+        String testClass = path.replaceAll(".*/|\\.java", "");
+        SWITCH.matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .filter(name -> !name.endsWith("write") && !commands.runsWith(testClass, name))
+                .forEach(name -> found.add(path + ": no check sets " + name));
     }
 
     private void checkCommands(Set<String> found) {
@@ -136,7 +159,8 @@ final class Orphans {
         Stream<String> upgrades = tree.text("build/released/releases.txt")
                 .lines()
                 .map(release -> "chaos/run upgrade --from " + release.split(" ", -1)[0]);
-        Stream.concat(chaos, upgrades)
+        Stream.of(chaos, upgrades, MODES.stream())
+                .flatMap(each -> each)
                 .filter(command -> !commands.has(command))
                 .forEach(command -> found.add(command + ": no check runs this command"));
         Stream.of(Bias.values())

@@ -39,7 +39,7 @@ class OrphansTest {
             class NewTest { @Test @org.junit.jupiter.api.Disabled void a() {} }   | satisfies @Disabled
             @EnabledOnOs(OS.MAC) class NewIT { @Test void a() {} }                | satisfies @EnabledOnOs
             @EnabledIfSystemProperty(named = "gramme.strict", matches = "true") class NewIT { @Test void a() {} } | gramme.strict
-            @EnabledIfEnvironmentVariable(named = "UNSET", matches = "1") class PodIT { @Test void a() {} }       | UNSET
+            @EnabledIfSystemProperty(named = "gramme.image", matches = ".+") class KillAllIT { @Test void a() {} } | gramme.image
             """)
     void reportsAJavaTestThatNoCheckRuns(String source, String reason) {
         assertThat(newOrphans(IN_A_MODULE, source)).singleElement().asString().contains(reason);
@@ -83,6 +83,8 @@ class OrphansTest {
             soak          | chaos/run soak:
             upgrade-0.3.0 | upgrade --from 0.3.0
             pod           | PodIT
+            gossip        | no check sets gramme.gossip.large
+            python        | client/python/check --all
             processes     | StormIT
             ci            | chaos/checks/OrphansTest
             """)

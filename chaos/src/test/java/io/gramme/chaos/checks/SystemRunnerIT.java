@@ -55,7 +55,7 @@ class SystemRunnerIT {
         for (String script : List.of(".ci/system", ".ci/lib.sh", ".ci/verdicts.sh")) {
             writeProgram(repository.resolve(script), Files.readString(Path.of("..", script)));
         }
-        writeProgram(repository.resolve("gramme"), "#!/bin/sh\n");
+        writeProgram(repository.resolve("gramme"), "#!/bin/sh\necho >>$T/builds\n");
         Files.writeString(repository.resolve(".gitignore"), "target/\n");
         Path programs = Files.createDirectory(temporary.resolve("bin"));
         writeProgram(programs.resolve("ip"), "#!/bin/sh\n");
@@ -90,10 +90,12 @@ class SystemRunnerIT {
         assertThat(second.outputAfterExit(1)).contains("interrupted");
         awaitUntil(() -> !interrupted.isAlive());
 
-        assertThat(system().outputAfterExit(0)).contains("is verified: all 4 checks passed");
+        assertThat(system().outputAfterExit(0))
+                .contains("is verified: all 4 checks passed")
+                .containsPattern("c +[0-9]+ s  passed; interruptions: 1\nd +[0-9]+ s  passed\n");
         assertThat(journal()).containsExactly("a", "b", "b", "c", "c", "d");
         assertThat(Files.readAllLines(verdicts).subList(1, 5))
-                .allMatch(row -> row.matches("[a-d]\t[0-9a-f]{40,}\tpassed\t[0-9]+\t0"));
+                .allMatch(row -> row.matches("[a-d]\t[0-9a-f]{40,}\tpassed\t[0-9]+\t0\t[01]"));
     }
 
     @Test
@@ -126,6 +128,34 @@ class SystemRunnerIT {
         assertThat(output).contains("uncommitted changes");
         assertThat(repository.resolve("file")).hasContent("edited");
         assertThat(system("b").outputAfterExit(1)).containsPattern("b +[0-9]+ s  FAILED");
+    }
+
+    @Test
+    void anEditOfTheCloneVerifiesNothing() throws Exception {
+        commit(check("a", "false"));
+        system().outputAfterExit(1);
+        Path clone = verdicts.resolveSibling("clone");
+        Files.writeString(clone.resolve(".ci/checks.txt"), check("a", "true"));
+
+        assertThat(start(clone + "/.ci/system", "--repeat-failed").outputAfterExit(1))
+                .contains("is not verified");
+    }
+
+    @Test
+    void leavesTheRepositoryAloneInAGitHook() throws Exception {
+        commit(check("a", "true"));
+
+        start("env", "GIT_DIR=" + repository + "/.git", ".ci/system").outputAfterExit(0);
+
+        start("git", "symbolic-ref", "HEAD").outputAfterExit(0);
+    }
+
+    @Test
+    void refusesAListThatWouldLoseACheck() throws Exception {
+        commit(check("a", "false"), check("a", "true"));
+        assertThat(system().outputAfterExit(2)).contains("two checks named a");
+        commit(check("full_disks", "true"));
+        assertThat(system().outputAfterExit(2)).contains("not: full_disks|");
     }
 
     @Test
@@ -162,7 +192,7 @@ class SystemRunnerIT {
 
     @Test
     void aFailedCheckIsRepeatedOnlyOnRequestAndItsFailureIsKept() throws Exception {
-        commit(check("a", "echo the cause; [ -e $T/fixed ]"), check("b", "true"));
+        commit(check("a", "echo the cause; sleep 0.1; echo dump >>crash.log; [ -e $T/fixed ]"), check("b", "true"));
         system().outputAfterExit(1);
         Files.createFile(temporary.resolve("fixed"));
 
@@ -170,6 +200,7 @@ class SystemRunnerIT {
         assertThat(system("--repeat-failed").outputAfterExit(0)).contains("the cause", "passed; earlier failures: 1");
 
         assertThat(journal()).containsExactly("a", "b", "a");
+        assertThat(verdicts.getParent()).isDirectoryRecursivelyContaining("glob:**/a-failure-1/crash.log");
     }
 
     @Test
@@ -187,6 +218,7 @@ class SystemRunnerIT {
         awaitUntil(() -> other.output().contains("waiting for a check of another run"));
         assertThat(system().outputAfterExit(2)).contains("another run is using");
         assertThat(journal()).containsExactly("alone");
+        assertThat(Files.readAllLines(temporary.resolve("builds"))).hasSize(1);
         Files.createFile(temporary.resolve("released"));
 
         alone.outputAfterExit(0);
