@@ -12,7 +12,6 @@ import java.net.http.HttpClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** The applications on the client host: one uses the SDK, the other sends plain HTTP through the proxies. */
 final class Applications implements AutoCloseable {
@@ -28,33 +27,29 @@ final class Applications implements AutoCloseable {
     private final WriteTracker sdkWrites = new WriteTracker(BUCKETS.get(0), KEYS, VALUE_BYTES);
     private final WriteTracker httpWrites = new WriteTracker(BUCKETS.get(1), KEYS, VALUE_BYTES);
     private final Load sdk;
-    private final @Nullable Load http;
+    private final Load http;
 
     Applications(Cluster cluster, Proxies proxies) {
         this.client = cluster.clientBuilder().build();
         this.headers = Map.of("Authorization", "Bearer " + cluster.token());
         this.sdk = Load.atRate(SDK_RATE, new ReadsAndWrites(new SdkClient(client), sdkWrites))
                 .start();
-        if (proxies.addresses().isEmpty()) {
-            this.http = null;
-        } else {
-            HttpApplication application = HttpApplication.roundRobin(
-                    HttpClient.newBuilder().sslContext(cluster.tls()), proxies.addresses(), headers);
-            this.http = Load.atRate(HTTP_RATE, new ReadsAndWrites(application, httpWrites))
-                    .start();
-        }
+        HttpApplication application = HttpApplication.roundRobin(
+                HttpClient.newBuilder().sslContext(cluster.tls()), proxies.addresses(), headers);
+        this.http = Load.atRate(HTTP_RATE, new ReadsAndWrites(application, httpWrites))
+                .start();
     }
 
     /** Both applications' measurements for one period. */
-    record ApplicationStats(PhaseStats sdk, @Nullable PhaseStats http) {}
+    record ApplicationStats(PhaseStats sdk, PhaseStats http) {}
 
     /** Starts a new phase, which records all later requests. */
     ApplicationStats startPhase(String name) {
-        return new ApplicationStats(sdk.startPhase(name), http == null ? null : http.startPhase(name));
+        return new ApplicationStats(sdk.startPhase(name), http.startPhase(name));
     }
 
     List<WriteTracker> writes() {
-        return http == null ? List.of(sdkWrites) : List.of(sdkWrites, httpWrites);
+        return List.of(sdkWrites, httpWrites);
     }
 
     /** Reads every key from all replicas through each node, and returns the missing acknowledged writes. */
@@ -73,9 +68,7 @@ final class Applications implements AutoCloseable {
     @Override
     public void close() {
         sdk.close();
-        if (http != null) {
-            http.close();
-        }
+        http.close();
         client.close();
     }
 }

@@ -105,9 +105,7 @@ final class HostsRun {
         ScenarioResult result = new ScenarioResult(title, impact, convergenceSeconds, reportSeconds);
         tableRows.add(result.row());
         log("  SDK: %s", impact.sdk().describeErrors());
-        if (impact.http() != null) {
-            log("  through proxies: %s", impact.http().describeErrors());
-        }
+        log("  through proxies: %s", impact.http().describeErrors());
         log("  %s", result.row());
         check(scenario, result, lost);
     }

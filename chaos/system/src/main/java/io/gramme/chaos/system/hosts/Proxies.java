@@ -29,7 +29,7 @@ final class Proxies {
         this.host = host;
     }
 
-    /** Returns the listen addresses of the installed proxies. */
+    /** Returns the listen addresses of the proxies. */
     List<URI> addresses() {
         return List.copyOf(addresses);
     }

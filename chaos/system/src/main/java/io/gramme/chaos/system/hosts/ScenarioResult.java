@@ -2,7 +2,6 @@ package io.gramme.chaos.system.hosts;
 
 import io.gramme.testkit.load.PhaseStats;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
@@ -22,13 +21,9 @@ record ScenarioResult(
 
     String row() {
         List<String> cells = new ArrayList<>(List.of(title));
-        for (PhaseStats phase : Arrays.asList(impact.sdk(), impact.http())) {
-            cells.add(phase == null ? "-" : phase.requestCount() + ", " + phase.failures());
-            cells.add(
-                    phase == null
-                            ? "-"
-                            : String.format(
-                                    Locale.ROOT, "%.0f, %.0f", phase.percentileMillis(50), phase.percentileMillis(99)));
+        for (PhaseStats phase : List.of(impact.sdk(), impact.http())) {
+            cells.add(phase.requestCount() + ", " + phase.failures());
+            cells.add(String.format(Locale.ROOT, "%.0f, %.0f", phase.percentileMillis(50), phase.percentileMillis(99)));
         }
         cells.add(formatSeconds(secondsUntilReported));
         cells.add(formatSeconds(convergenceSeconds));
