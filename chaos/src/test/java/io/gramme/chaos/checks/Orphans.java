@@ -47,6 +47,7 @@ final class Orphans {
     private static final Pattern CHAOS_COMMAND =
             Pattern.compile("(?m)(?<=\\./chaos/run |:-}\" = )[a-z][a-z0-9-]*|(?<=^  )[a-z][a-z0-9-]*(?=\\))");
 
+    private static final Pattern NAMED_TESTS = Pattern.compile("(?:-D(?:it\\.)?test|\\btests)='?([A-Z][\\w,]*)");
     private static final Pattern SWITCH = Pattern.compile("Boolean\\.getBoolean\\(\"([^\"]+)\"");
 
     /** Scripts that run further tests with these arguments. */
@@ -93,10 +94,12 @@ final class Orphans {
                 .filter(annotation -> annotation.name().matches("Tags?"))
                 .map(annotation -> annotation.arguments().replaceAll("value = |\"", ""))
                 .collect(Collectors.toCollection(TreeSet::new));
-        if (!tree.text("pom.xml").contains("<module>" + module + "</module>")) {
-            found.add(test.path() + ": is not in src/test/java of a module of pom.xml");
+        if (!tree.text("pom.xml").contains("<module>" + module + "</module>")
+                || tree.text(module + "/pom.xml").contains("<packaging>pom<")) {
+            found.add(test.path() + ": is not in src/test/java of a module that has classes");
         } else if (!test.isDiscovered()) {
-            found.add(test.path() + ": JUnit does not discover " + test.name());
+            found.add(test.path() + ": JUnit does not discover " + test.name()
+                    + ", unless a class in another file inherits it; nest a contract beside its subclasses");
         } else if (!TAGS.containsAll(tags) || selections.stream().noneMatch(each -> each.selects(test, tags))) {
             found.add(test.path() + ": no check selects this class name with the tags " + tags);
         }
@@ -127,6 +130,15 @@ final class Orphans {
             }
             return;
         }
+        if (path.endsWith(".md")) {
+            String page = path.replaceAll(".*/|\\.md", "");
+            if (text.contains("\n```console")
+                    && Stream.of(".md", ",", "}")
+                            .noneMatch(end -> commands.text().contains(page + end))) {
+                found.add(path + ": no check runs its console blocks");
+            }
+            return;
+        }
         boolean isOtherTest = OTHER_TEST_NAME.matcher(path).matches()
                 || (path.matches(".*\\.(py|[cm]?[jt]s)")
                         && OTHER_TEST_TEXT.matcher(text).find());
@@ -154,6 +166,16 @@ final class Orphans {
     }
 
     private void checkCommands(Set<String> found) {
+        // Maven ignores a misspelt name, because most modules lack any test that a command names.
+        Set<String> fileNames = tree.files().keySet().stream()
+                .map(path -> path.substring(path.lastIndexOf('/') + 1))
+                .collect(Collectors.toSet());
+        NAMED_TESTS
+                .matcher(commands.text())
+                .results()
+                .flatMap(list -> Stream.of(list.group(1).split(",", -1)))
+                .filter(name -> !fileNames.contains(name + ".java"))
+                .forEach(name -> found.add(name + ": a check names this test, which does not exist"));
         Stream<String> chaos =
                 CHAOS_COMMAND.matcher(tree.text("chaos/run")).results().map(command -> "chaos/run " + command.group());
         Stream<String> upgrades = tree.text("build/released/releases.txt")

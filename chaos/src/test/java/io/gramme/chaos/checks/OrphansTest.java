@@ -47,9 +47,12 @@ class OrphansTest {
 
     @Test
     void reportsAJavaTestOutsideTheBuild() {
-        for (String path : List.of("bench/etcd/driver/src/test/java/NewTest.java", "ring/src/main/java/NewTest.java")) {
+        for (String path : List.of(
+                "bench/etcd/driver/src/test/java/NewTest.java",
+                "ring/src/main/java/NewTest.java",
+                "dist/src/test/java/NewTest.java")) {
             assertThat(newOrphans(path, "class NewTest { @Test void a() {} }"))
-                    .containsExactly(path + ": is not in src/test/java of a module of pom.xml");
+                    .containsExactly(path + ": is not in src/test/java of a module that has classes");
         }
     }
 
@@ -70,6 +73,8 @@ class OrphansTest {
             client/typescript/test/retries.js        | import "node:test";            | no check's test runner
             build/try-something                      | '#!/bin/sh'                    | no check runs this script
             build/released/releases.txt              | 9.0.0 0123abcd                 | upgrade --from 9.0.0
+            chaos/run                                | tests=DeathInMoveIT            | DeathInMoveIT: a check names
+            docs/how-to/install.md                   | ```console                     | install.md: no check runs
             chaos/run                                | '  new) main=NewMain ;;'       | chaos/run new:
             """)
     void reportsAnotherTestThatNoCheckRuns(String path, String addedLine, String reason) {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 record SourceTree(SortedMap<String, String> files) {
     private static final Pattern SKIPPED = Pattern.compile("target|node_modules|data|venv|\\.(?!ci$).*");
     private static final Pattern SOURCE =
-            Pattern.compile("[^.]*|.*\\.(java|py|[cm]?[jt]s|sh|yaml)|pom\\.xml|checks\\.txt|releases\\.txt");
+            Pattern.compile("[^.]*|.*\\.(java|py|[cm]?[jt]s|sh|yaml|md)|pom\\.xml|checks\\.txt|releases\\.txt");
 
     static SourceTree read(Path root) {
         SortedMap<String, String> files = new TreeMap<>();

@@ -119,15 +119,26 @@ class SystemRunnerIT {
                 check("a", "echo changed >file; touch left"),
                 check(
                         "b",
-                        "grep -x committed file && [ ! -e left ] && [ ! -e untracked ] && [ -z \"$GRAMME_IMAGE\" ]"));
+                        "grep -x committed file && [ ! -e left ] && [ ! -e untracked ] && [ -z \"$GRAMME_IMAGE$MAVEN_ARGS\" ]"));
         Files.writeString(repository.resolve("file"), "edited");
         Files.writeString(repository.resolve("untracked"), "");
 
-        String output = start("env", "GRAMME_IMAGE=other", ".ci/system").outputAfterExit(0);
+        String output = start("env", "GRAMME_IMAGE=other", "MAVEN_ARGS=-DskipTests", ".ci/system")
+                .outputAfterExit(0);
 
         assertThat(output).contains("uncommitted changes");
         assertThat(repository.resolve("file")).hasContent("edited");
         assertThat(system("b").outputAfterExit(1)).containsPattern("b +[0-9]+ s  FAILED");
+    }
+
+    @Test
+    void savesAFailureAfterItsOutputHasBeenClosed() throws Exception {
+        commit(check("a", "until [ -e $T/closed ]; do sleep 0.1; done; false"));
+
+        start("sh", "-c", ".ci/system | { head -n 1; exec <&-; touch $T/closed; }")
+                .outputAfterExit(0);
+
+        assertThat(Files.readString(verdicts)).contains("\tfailed\t");
     }
 
     @Test
