@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the chart's pod with {@code podman play kube}, to check that a node serves with its command, user, volumes and
- * read-only root. Run it as root, with an image that podman has: {@code -Dgramme.image=localhost/gramme:latest}.
+ * read-only root. {@code docker/try-pod} builds the image and runs this test.
  */
 @EnabledIfSystemProperty(named = "gramme.image", matches = ".+:.+")
 class PodIT {
