@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -113,10 +115,11 @@ final class ResultFile implements AutoCloseable {
 
     private static Map<CoverageEvent, Long> parseCoverage(String text) {
         Map<CoverageEvent, Long> counts = new EnumMap<>(CoverageEvent.class);
-        String[] numbers = text.split(",", -1);
-        for (int i = 0; i < numbers.length; i++) {
-            if (!numbers[i].isEmpty()) {
-                counts.put(CoverageEvent.values()[i], Long.parseLong(numbers[i]));
+        Iterator<String> numbers = List.of(text.split(",", -1)).iterator();
+        for (CoverageEvent event : CoverageEvent.values()) {
+            String number = numbers.next();
+            if (!number.isEmpty()) {
+                counts.put(event, Long.parseLong(number));
             }
         }
         return counts;
