@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
@@ -30,6 +31,7 @@ class StrongKeysIT {
     private static final Duration ONE_HOUR = Duration.ofHours(1);
 
     private static final StrongOptions DEFAULTS = StrongOptions.defaults();
+    private static final long UNKNOWN_SUM = -1;
 
     private GrammeClient client;
 
@@ -89,16 +91,33 @@ class StrongKeysIT {
         assertThat(bucket.get(key)).isEmpty();
     }
 
+    /**
+     * These are more adds than a key keeps receipts. If their proposer stalls and another takes over, the outcome of those
+     * that it had received can therefore be unknown.
+     */
     @Test
     void concurrentAddsAndUpdatesLoseNothing() {
         AsyncStrongBucket<String, Long> bucket =
                 numberBucket(client, "strong-contest").async();
-        assertThat(concurrently(600, i -> bucket.add("added", 1)))
-                .containsExactlyInAnyOrderElementsOf(
-                        LongStream.rangeClosed(1, 600).boxed().toList());
+        List<Long> sums =
+                concurrently(600, i -> bucket.add("added", 1).exceptionally(StrongKeysIT::unknownSum)).stream()
+                        .filter(sum -> sum != UNKNOWN_SUM)
+                        .toList();
+        long total = bucket.add("added", 0).join();
+        assertThat(total).isBetween((long) sums.size(), 600L);
+        assertThat(sums).isNotEmpty().doesNotHaveDuplicates().allMatch(sum -> sum >= 1 && sum <= total);
         assertThat(concurrently(16, i -> bucket.update("updated", () -> 0L, current -> current + 1)))
                 .containsExactlyInAnyOrderElementsOf(
                         LongStream.rangeClosed(1, 16).boxed().toList());
+    }
+
+    private static long unknownSum(Throwable failure) {
+        assertThat(failure instanceof CompletionException ? failure.getCause() : failure)
+                .isInstanceOfSatisfying(UnavailableException.class, unavailable -> {
+                    assertThat(unavailable.failure().type()).isEqualTo("too-late");
+                    assertThat(unavailable.outcome()).isEqualTo(Outcome.UNKNOWN);
+                });
+        return UNKNOWN_SUM;
     }
 
     @Test
@@ -139,7 +158,10 @@ class StrongKeysIT {
             assertThat(numberBucket(other, "strong-ids").add("k", 1000, paymentOptions))
                     .isEqualTo(1000);
         }
-        concurrently(300, i -> bucket.async().add("k", 1));
+        // Few at a time, so that each still has its receipt if it must be repeated.
+        for (int round = 0; round < 30; round++) {
+            concurrently(10, i -> bucket.async().add("k", 1));
+        }
 
         // A proposer would still remember the receipt.
         cluster.killAll();
