@@ -33,8 +33,9 @@ class HttpFuzzIT {
         long seed = Long.getLong("gramme.fuzz.seed", 20_261_126L);
         TreeMap<Integer, Integer> statuses = new TreeMap<>();
         try (LeakDetector leaks = new LeakDetector()) {
-            // One-time allocations by the first requests of each kind are not leaks.
+            // One-time allocations by the first requests of each kind, and by the first scrape, are not leaks.
             sendMalformed(seed, 0, REQUESTS / 4, statuses);
+            awaitIdle();
             long baselineBytes = LeakDetector.usedHeapBytes();
             sendMalformed(seed, REQUESTS / 4, REQUESTS, statuses);
             assertThat(statuses.keySet()).allMatch(status -> status < 500 || ALLOWED_5XX.contains(status));

@@ -2,6 +2,7 @@ package io.gramme.node.base.metrics.dropwizard;
 
 import com.codahale.metrics.Counter;
 import io.gramme.node.base.metrics.HttpMetrics;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -15,6 +16,9 @@ final class HttpRecorder implements HttpMetrics {
 
     private final Instruments instruments;
     private final Map<Route, Series> series = new ConcurrentHashMap<>();
+    /** A cell is large, so all statuses of a route and method share one. */
+    private final Map<List<String>, Distribution.Cell> cells = new ConcurrentHashMap<>();
+
     private final Counter connections;
 
     HttpRecorder(Instruments instruments) {
@@ -38,7 +42,9 @@ final class HttpRecorder implements HttpMetrics {
         return new Series(
                 instruments.counter(
                         Families.HTTP_REQUESTS, route.route(), route.method(), String.valueOf(route.status())),
-                instruments.cell(Families.HTTP_SECONDS, route.route(), route.method()));
+                cells.computeIfAbsent(
+                        List.of(route.route(), route.method()),
+                        labels -> instruments.cell(Families.HTTP_SECONDS, route.route(), route.method())));
     }
 
     @Override
