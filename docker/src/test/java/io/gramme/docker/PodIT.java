@@ -49,7 +49,9 @@ class PodIT {
         // Podman's default limits exceed those that it may grant where root is restricted, so set lower ones.
         Path limits = Files.writeString(
                 dir.resolve("containers.conf"),
-                "[containers]\ndefault_ulimits = [\"nofile=10000:10000\", \"nproc=10000:10000\"]\n");
+                "[containers]\ndefault_ulimits = [\"nofile=10000:10000\", \"nproc=10000:10000\"]\n"
+                        // The default runtime, crun, refuses hosts that mount both versions of cgroups.
+                        + "[engine]\nruntime = \"runc\"\n");
         builder.environment().put("CONTAINERS_CONF", limits.toString());
         Process process = builder.start();
         assertThat(process.waitFor(5, TimeUnit.MINUTES)).as(command.toString()).isTrue();
