@@ -98,7 +98,11 @@ final class Operators {
             adminNode
                     .loops()
                     .get(0)
-                    .execute(() -> adminNode.node().rebalancer().featureLevels().raise(result -> lastResult = result));
+                    .execute(() -> adminNode
+                            .node()
+                            .rebalancer()
+                            .featureLevels()
+                            .raise(Deadline.NONE, result -> lastResult = result));
         }
     }
 
@@ -262,7 +266,7 @@ final class Operators {
     }
 
     private void stage(PlanService plans, List<PlanEdit> edits, int editIndex) {
-        plans.stage(edits.get(editIndex), result -> {
+        plans.stage(edits.get(editIndex), Deadline.NONE, result -> {
             if (editIndex + 1 < edits.size()) {
                 stage(plans, edits, editIndex + 1);
             } else if (result instanceof PlanResult.Staged staged) {

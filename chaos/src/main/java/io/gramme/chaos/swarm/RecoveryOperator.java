@@ -208,7 +208,7 @@ final class RecoveryOperator {
         node.loops().get(0).execute(() -> node.node().rebalancer().plans().clear());
         PlanResult result = null;
         for (PlanEdit edit : edits) {
-            result = execute(node, (plans, onResult) -> plans.stage(edit, onResult));
+            result = execute(node, (plans, onResult) -> plans.stage(edit, Deadline.NONE, onResult));
         }
         if (result instanceof PlanResult.Staged staged) {
             result = execute(

@@ -148,7 +148,7 @@ final class BackupFixture {
     }
 
     void commit(PlanEdit edit) {
-        PlanResult staged = operate((plans, onResult) -> plans.stage(edit, onResult));
+        PlanResult staged = operate((plans, onResult) -> plans.stage(edit, Deadline.NONE, onResult));
         assertThat(staged).isInstanceOf(PlanResult.Staged.class);
         String etag = ((PlanResult.Staged) staged).plan().etag();
         assertThat(operate((plans, onResult) -> plans.commit(etag, true, Deadline.NONE, onResult)))

@@ -360,7 +360,7 @@ class BackupSimTest {
             cluster.run(Duration.ofSeconds(5));
             edits.add(new PlanEdit.Replace(name, cluster.node(replacement).id().toString()));
         }
-        fixture.operate((plans, onResult) -> plans.stage(edits.get(0), onResult));
+        fixture.operate((plans, onResult) -> plans.stage(edits.get(0), Deadline.NONE, onResult));
         fixture.commit(edits.get(1));
         awaitMoves();
         cluster.run(Duration.ofSeconds(30));

@@ -219,6 +219,7 @@ class SlowReadsTest {
                 .get(0)
                 .execute(() -> plans.stage(
                         join,
+                        Deadline.NONE,
                         staged -> plans.commit(
                                 ((PlanResult.Staged) staged).plan().etag(), false, Deadline.NONE, committed -> {})));
 

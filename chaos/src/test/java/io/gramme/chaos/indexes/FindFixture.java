@@ -324,7 +324,7 @@ final class FindFixture {
 
     void commit(PlanEdit edit) {
         PlanService plans = node().node().rebalancer().plans();
-        PlanResult staged = execute(onResult -> plans.stage(edit, onResult));
+        PlanResult staged = execute(onResult -> plans.stage(edit, Deadline.NONE, onResult));
         assertThat(staged).isInstanceOf(PlanResult.Staged.class);
         PlanResult committed = execute(
                 onResult -> plans.commit(((PlanResult.Staged) staged).plan().etag(), true, Deadline.NONE, onResult));

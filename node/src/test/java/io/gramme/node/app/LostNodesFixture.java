@@ -118,7 +118,7 @@ public final class LostNodesFixture {
     public void commit(PlanEdit... edits) {
         String etag = "";
         for (PlanEdit edit : edits) {
-            PlanResult result = call((plans, onResult) -> plans.stage(edit, onResult));
+            PlanResult result = call((plans, onResult) -> plans.stage(edit, Deadline.NONE, onResult));
             assertThat(result).isInstanceOf(PlanResult.Staged.class);
             etag = ((PlanResult.Staged) result).plan().etag();
         }

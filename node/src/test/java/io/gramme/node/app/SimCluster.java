@@ -3,6 +3,7 @@ package io.gramme.node.app;
 import io.gramme.node.app.sim.NodeLauncher;
 import io.gramme.node.app.sim.SimProcess;
 import io.gramme.node.base.admission.Deadline;
+import io.gramme.node.base.admission.PauseDetector;
 import io.gramme.node.base.metrics.TransportMetrics;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
@@ -142,6 +143,12 @@ public final class SimCluster {
                     launcher(spec, started.randomness()).start(started, spec.formerMembership, spec.transportWrapper));
             node = launched.node();
             ports = launched.ports();
+        }
+
+        /** Returns the deadline of a change that arrives now. */
+        public Deadline deadline(long timeoutMillis) {
+            return new PauseDetector(clock, (delayMillis, task) -> () -> {})
+                    .deadline(Deadline.Limits.of(timeoutMillis));
         }
 
         /** Cuts the machine's power. The synced contents of its disk remain in the spec for the next start. */

@@ -215,7 +215,7 @@ final class SpareFixture {
     }
 
     String stage(int number, PlanEdit edit) {
-        PlanResult result = call(number, (plans, onResult) -> plans.stage(edit, onResult));
+        PlanResult result = call(number, (plans, onResult) -> plans.stage(edit, Deadline.NONE, onResult));
         assertThat(result).isInstanceOf(PlanResult.Staged.class);
         return ((PlanResult.Staged) result).plan().etag();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.metrics.BackgroundMetrics.Task;
 import io.gramme.node.base.runtime.sim.DiskLatency.Access;
 import io.gramme.node.cluster.topology.PlanEdit;
@@ -89,7 +90,7 @@ class TransferRateSimTest {
         Process first = nodes.get(0);
         List<PlanResult> results = new ArrayList<>();
         PlanService plans = first.node.rebalancer().plans();
-        first.node.control().execute(() -> plans.stage(new PlanEdit.Replace("n3", "n4"), results::add));
+        first.node.control().execute(() -> plans.stage(new PlanEdit.Replace("n3", "n4"), Deadline.NONE, results::add));
         cluster.runUntil("the plan is staged", () -> results.size() == 1);
         RingChangeFixture.get(cluster, first, Key.of("b", "key0"), 2);
         first.node.control().execute(() -> plans.show(results::add));

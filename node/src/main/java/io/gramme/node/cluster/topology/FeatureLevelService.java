@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.topology;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.SupportedLevels;
@@ -112,7 +113,7 @@ public final class FeatureLevelService {
         long nowMillis = ports.clock().monotonicMillis();
         readySinceMillis = readySinceMillis == NEVER ? nowMillis : readySinceMillis;
         if (autoRaise && nowMillis - readySinceMillis >= AUTO_RAISE_MILLIS + staggerMillis(ring)) {
-            raise(result -> {});
+            raise(Deadline.NONE, result -> {});
         }
     }
 
@@ -133,11 +134,11 @@ public final class FeatureLevelService {
      *
      * @param onResult called once on this loop, within about a minute
      */
-    public void raise(Consumer<PlanResult> onResult) {
-        raise(onResult, MAX_RETRIES);
+    public void raise(Deadline deadline, Consumer<PlanResult> onResult) {
+        raise(deadline, onResult, MAX_RETRIES);
     }
 
-    private void raise(Consumer<PlanResult> onResult, int retriesLeft) {
+    private void raise(Deadline deadline, Consumer<PlanResult> onResult, int retriesLeft) {
         FeatureLevelStatus status = status();
         Ring ring = proposer.ring();
         if (status == null || ring == null) {
@@ -146,6 +147,10 @@ public final class FeatureLevelService {
         }
         if (!status.canRaise()) {
             onResult.accept(status.blockers().isEmpty() ? new PlanResult.Decided(ring.epoch()) : refusal(status));
+            return;
+        }
+        if (deadline.hasPassed()) {
+            onResult.accept(new PlanResult.Late(deadline));
             return;
         }
         proposer.propose(
@@ -158,7 +163,7 @@ public final class FeatureLevelService {
                     } else if (outcome instanceof ProposalResult.Unknown unknown) {
                         onResult.accept(new PlanResult.Unknown(unknown.mayTakeEffect()));
                     } else if (retriesLeft > 0 && !proposer.ringStore().hasConflictingRings()) {
-                        ports.timers().schedule(RETRY_MILLIS, () -> raise(onResult, retriesLeft - 1));
+                        ports.timers().schedule(RETRY_MILLIS, () -> raise(deadline, onResult, retriesLeft - 1));
                     } else {
                         String reason = outcome instanceof ProposalResult.NotProposed notProposed
                                 ? notProposed.reason()

@@ -36,13 +36,13 @@ public final class PlanService {
      * Adds an edit to the staged plan. If the resulting plan is invalid, the previous one is kept. A duplicate edit
      * changes nothing and returns a warning.
      */
-    public void stage(PlanEdit edit, Consumer<PlanResult> onResult) {
-        stage(List.of(edit), onResult);
+    public void stage(PlanEdit edit, Deadline deadline, Consumer<PlanResult> onResult) {
+        stage(List.of(edit), deadline, onResult);
     }
 
     /** Adds either all of these edits to the staged plan or none. */
-    public void stage(List<PlanEdit> edits, Consumer<PlanResult> onResult) {
-        stagedPlan.stage(List.copyOf(edits), onResult);
+    public void stage(List<PlanEdit> edits, Deadline deadline, Consumer<PlanResult> onResult) {
+        stagedPlan.stage(List.copyOf(edits), deadline, onResult);
     }
 
     /** Returns the staged plan, recomputed if the ring has changed. */

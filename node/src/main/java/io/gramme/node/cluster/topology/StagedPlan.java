@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.topology;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.cluster.membership.JoinCandidates;
 import io.gramme.ring.Member;
@@ -45,8 +46,8 @@ public final class StagedPlan {
         this.joinCandidates = joinCandidates;
     }
 
-    void stage(List<PlanEdit> edits, Consumer<PlanResult> onResult) {
-        enqueue(() -> stageNow(edits, onResult), onResult);
+    void stage(List<PlanEdit> edits, Deadline deadline, Consumer<PlanResult> onResult) {
+        enqueue(() -> stageNow(edits, deadline, onResult), onResult);
     }
 
     void show(Consumer<PlanResult> onResult) {
@@ -100,7 +101,7 @@ public final class StagedPlan {
                 "conflict", "the staged plan was cleared or committed during this request; repeat the request");
     }
 
-    private void stageNow(List<PlanEdit> edits, Consumer<PlanResult> onResult) {
+    private void stageNow(List<PlanEdit> edits, Deadline deadline, Consumer<PlanResult> onResult) {
         List<PlanEdit> newEdits = edits.stream().filter(edit -> !isStaged(edit)).toList();
         if (newEdits.isEmpty()) {
             String text = edits.stream().map(PlanEdit::text).collect(Collectors.joining(", "));
@@ -111,7 +112,7 @@ public final class StagedPlan {
         } else {
             List<PlanEdit> combined = new ArrayList<>(staged);
             combined.addAll(newEdits);
-            plan(combined, onResult);
+            plan(combined, deadline, onResult);
         }
     }
 
@@ -136,12 +137,12 @@ public final class StagedPlan {
             describe(current, onResult);
         } else {
             draft = null;
-            plan(staged, onResult);
+            plan(staged, Deadline.NONE, onResult);
         }
     }
 
     /** Plans the edits for the newest ring, and stages them if they are valid. */
-    private void plan(List<PlanEdit> requested, Consumer<PlanResult> onResult) {
+    private void plan(List<PlanEdit> requested, Deadline deadline, Consumer<PlanResult> onResult) {
         Ring ring = proposer.ring();
         if (ring == null) {
             onResult.accept(new PlanResult.Refused("no-ring", "this node has no ring yet"));
@@ -160,10 +161,12 @@ public final class StagedPlan {
         long clearCountBefore = clearCount;
         worker.run(() -> PlanDraft.of(ring, edits), outcome -> {
             planning = false;
-            if (clearCountBefore == clearCount) {
-                unwrapOutcome(outcome, planned -> onPlanned(requested, planned, onResult), onResult);
-            } else {
+            if (clearCountBefore != clearCount) {
                 onResult.accept(clearedRefusal());
+            } else if (deadline.hasPassed()) {
+                onResult.accept(new PlanResult.Late(deadline));
+            } else {
+                unwrapOutcome(outcome, planned -> onPlanned(requested, planned, onResult), onResult);
             }
             serveWaiting();
         });

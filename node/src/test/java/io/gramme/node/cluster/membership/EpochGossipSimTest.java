@@ -43,6 +43,7 @@ class EpochGossipSimTest {
                 .control()
                 .execute(() -> plans.stage(
                         new PlanEdit.SetWeight("n1", 101),
+                        Deadline.NONE,
                         staged -> plans.commit(
                                 ((PlanResult.Staged) staged).plan().etag(), false, Deadline.NONE, result -> {})));
         cluster.runUntil(

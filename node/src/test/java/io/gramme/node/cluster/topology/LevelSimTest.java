@@ -8,6 +8,7 @@ import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
 import io.gramme.node.app.SimLoad;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.ring.FeatureLevel;
 import java.io.IOException;
@@ -59,8 +60,12 @@ class LevelSimTest {
     }
 
     private static PlanResult raiseLevel(SimCluster cluster, Process node) {
+        return raiseLevel(cluster, node, Deadline.NONE);
+    }
+
+    private static PlanResult raiseLevel(SimCluster cluster, Process node, Deadline deadline) {
         List<PlanResult> results = new ArrayList<>();
-        node.node.control().execute(() -> node.node.rebalancer().featureLevels().raise(results::add));
+        node.node.control().execute(() -> node.node.rebalancer().featureLevels().raise(deadline, results::add));
         cluster.runUntil("the request completes", () -> !results.isEmpty());
         return results.get(0);
     }
@@ -99,6 +104,8 @@ class LevelSimTest {
         cluster.runUntil(
                 "all support the new level", () -> levelStatus(nodes.get(0)).canRaise());
         var owners = nodes.get(0).knownRing().ownership().current();
+        assertThat(raiseLevel(cluster, nodes.get(0), nodes.get(0).deadline(0))).isInstanceOf(PlanResult.Late.class);
+        assertThat(level(nodes.get(0))).isEqualTo(1);
         assertThat(raiseLevel(cluster, nodes.get(0))).isInstanceOf(PlanResult.Decided.class);
         cluster.runUntil("all are at the new level", () -> nodes.stream().allMatch(node -> level(node) == NEWEST));
         assertThat(nodes.get(0).knownRing().ownership().current()).isEqualTo(owners);

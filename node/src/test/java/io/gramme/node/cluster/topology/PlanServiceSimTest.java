@@ -39,7 +39,7 @@ class PlanServiceSimTest {
     }
 
     private static PlanView stage(SimCluster cluster, Process process, PlanEdit edit) {
-        PlanResult result = call(cluster, process, (service, onResult) -> service.stage(edit, onResult));
+        PlanResult result = call(cluster, process, (service, onResult) -> service.stage(edit, Deadline.NONE, onResult));
         assertThat(result).isInstanceOf(PlanResult.Staged.class);
         return ((PlanResult.Staged) result).plan();
     }
@@ -92,7 +92,7 @@ class PlanServiceSimTest {
     }
 
     private static String refusalText(SimCluster cluster, Process process, PlanEdit edit) {
-        PlanResult result = call(cluster, process, (service, onResult) -> service.stage(edit, onResult));
+        PlanResult result = call(cluster, process, (service, onResult) -> service.stage(edit, Deadline.NONE, onResult));
         assertThat(result).isInstanceOf(PlanResult.Refused.class);
         return ((PlanResult.Refused) result).text();
     }
@@ -129,7 +129,7 @@ class PlanServiceSimTest {
                 process,
                 (service, onResult) -> service.commit(halfWeightPlan.etag(), false, Deadline.NONE, committed -> {
                     assertThat(committed).isInstanceOf(PlanResult.Decided.class);
-                    service.stage(restoreWeight, onResult);
+                    service.stage(restoreWeight, Deadline.NONE, onResult);
                 }));
         assertThat(secondResult).isInstanceOf(PlanResult.Staged.class);
         assertThat(((PlanResult.Staged) secondResult).plan().edits()).containsExactly("weight of n2 1.0");
@@ -173,7 +173,7 @@ class PlanServiceSimTest {
         List<String> events = new ArrayList<>();
         process.node.stop(() -> events.add("closed"));
         cluster.runUntil("the store is closed", () -> !events.isEmpty());
-        submit(process, (service, onResult) -> service.stage(new PlanEdit.Join("n4"), onResult));
+        submit(process, (service, onResult) -> service.stage(new PlanEdit.Join("n4"), Deadline.NONE, onResult));
         cluster.run(Duration.ofSeconds(1));
         assertThat(process.fatalFaults).isEmpty();
     }
@@ -289,10 +289,10 @@ class PlanServiceSimTest {
         Process process = RingChangeFixture.startThreeNodes(cluster).get(0);
         SimExecutor admin = (SimExecutor) process.ports.admin();
         admin.pause();
-        List<PlanResult> first =
-                submit(process, (plans, callback) -> plans.stage(new PlanEdit.SetWeight("n2", 50), callback));
-        List<PlanResult> second =
-                submit(process, (plans, onResult) -> plans.stage(new PlanEdit.SetWeight("n3", 50), onResult));
+        List<PlanResult> first = submit(
+                process, (plans, callback) -> plans.stage(new PlanEdit.SetWeight("n2", 50), Deadline.NONE, callback));
+        List<PlanResult> second = submit(
+                process, (plans, onResult) -> plans.stage(new PlanEdit.SetWeight("n3", 50), Deadline.NONE, onResult));
         cluster.run(Duration.ofSeconds(5));
         assertThat(first).isEmpty();
         admin.resume();
@@ -303,6 +303,23 @@ class PlanServiceSimTest {
     }
 
     @Test
+    void anEditWhoseDeadlinePassesWhileItIsPlannedIsNotStaged() throws Exception {
+        SimCluster cluster = new SimCluster(82);
+        Process process = RingChangeFixture.startThreeNodes(cluster).get(0);
+        SimExecutor admin = (SimExecutor) process.ports.admin();
+        admin.pause();
+        List<PlanResult> results = submit(
+                process,
+                (plans, onResult) -> plans.stage(new PlanEdit.SetWeight("n2", 50), process.deadline(1_000), onResult));
+        cluster.run(Duration.ofSeconds(5));
+        admin.resume();
+        cluster.runUntil("the response", () -> !results.isEmpty());
+
+        assertThat(results).singleElement().isInstanceOf(PlanResult.Late.class);
+        assertThat(call(cluster, process, PlanService::show)).isInstanceOf(PlanResult.NothingStaged.class);
+    }
+
+    @Test
     void boundsTheWaitingRequestsAndRefusesThemIfThePlanIsCleared() throws Exception {
         SimCluster cluster = new SimCluster(83);
         Process process = RingChangeFixture.startThreeNodes(cluster).get(0);
@@ -310,7 +327,7 @@ class PlanServiceSimTest {
         admin.pause();
         List<PlanResult> results = submit(process, (plans, onResult) -> {
             for (int weight = 1; weight <= 258; weight++) {
-                plans.stage(new PlanEdit.SetWeight("n2", weight), onResult);
+                plans.stage(new PlanEdit.SetWeight("n2", weight), Deadline.NONE, onResult);
             }
             plans.clear();
         });

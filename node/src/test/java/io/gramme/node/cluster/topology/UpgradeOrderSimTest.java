@@ -8,6 +8,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.ring.FeatureLevel;
 import java.io.IOException;
 import java.time.Duration;
@@ -152,7 +153,7 @@ class UpgradeOrderSimTest {
     private String raiseLevel() {
         List<PlanResult> results = new ArrayList<>();
         Process node = nodes.get(2);
-        node.node.control().execute(() -> node.node.rebalancer().featureLevels().raise(results::add));
+        node.node.control().execute(() -> node.node.rebalancer().featureLevels().raise(Deadline.NONE, results::add));
         cluster.runUntil("the request completes", () -> !results.isEmpty());
         return results.get(0) instanceof PlanResult.Refused refused ? refused.text() : SUCCESS;
     }

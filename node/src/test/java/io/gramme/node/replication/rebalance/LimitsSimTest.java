@@ -333,7 +333,8 @@ class LimitsSimTest {
         Process fourth = startFourth(24 << 20);
         List<PlanResult> plans = new ArrayList<>();
         Node first = nodes.get(0).node;
-        first.control().execute(() -> first.rebalancer().plans().stage(new PlanEdit.Join("n4"), plans::add));
+        first.control()
+                .execute(() -> first.rebalancer().plans().stage(new PlanEdit.Join("n4"), Deadline.NONE, plans::add));
         cluster.runUntil("the plan is staged", () -> !plans.isEmpty());
         assertThat(((PlanResult.Staged) plans.get(0)).plan().warnings())
                 .singleElement()

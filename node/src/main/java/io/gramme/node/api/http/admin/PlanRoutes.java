@@ -97,7 +97,7 @@ public final class PlanRoutes implements AdminRoutes {
                                         "the body of plan/" + kind + " has a missing or invalid field; expected:"
                                                 + " join, leave {node}; replace {node, by}; weight {node, weight}; zone {node, zone}"));
                     } else {
-                        plans.stage(edit, result -> respond(exchange, result));
+                        plans.stage(edit, exchange.deadline(), result -> respond(exchange, result));
                     }
                     return null;
                 }));
@@ -127,7 +127,7 @@ public final class PlanRoutes implements AdminRoutes {
             exchange.problem(Problem.invalidParameter(String.valueOf(e.getMessage())));
             return;
         }
-        plans.stage(edits, result -> respond(exchange, result));
+        plans.stage(edits, exchange.deadline(), result -> respond(exchange, result));
     }
 
     private static void withBody(HttpExchange exchange, Function<JsonNode, @Nullable Void> handler) {

@@ -28,7 +28,7 @@ public final class UpgradeRoutes implements AdminRoutes {
         routes.on(
                 "POST",
                 UPGRADE,
-                exchange -> levels.raise(result -> {
+                exchange -> levels.raise(exchange.deadline(), result -> {
                     if (result instanceof PlanResult.Decided decided) {
                         exchange.setEpoch(decided.epoch());
                         respond(exchange, levels.status());
