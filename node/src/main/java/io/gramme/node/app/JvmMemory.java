@@ -2,15 +2,13 @@ package io.gramme.node.app;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.gramme.node.cluster.transport.wire.TransportConfig;
+import io.gramme.node.store.storage.Storage;
 import java.lang.management.ManagementFactory;
 
 /** The memory limits of this JVM. */
 record JvmMemory(long heapBytes, long directBytes, int maxRecordBytes) {
     /** A node may hold about ten copies of a record that it merges, sends and renders at the same time. */
     private static final int RECORDS_PER_HEAP = 16;
-
-    /** Any node stores what a client may write on the largest heap, and its half holds the largest value. */
-    private static final int MIN_RECORD_BYTES = 17 << 20;
 
     static JvmMemory current() {
         long heap = Runtime.getRuntime().maxMemory();
@@ -21,7 +19,7 @@ record JvmMemory(long heapBytes, long directBytes, int maxRecordBytes) {
     }
 
     static int maxRecordBytes(long heapBytes) {
-        long bytes = Math.max(MIN_RECORD_BYTES, heapBytes / RECORDS_PER_HEAP);
+        long bytes = Math.max(Storage.COMMON_RECORD_BYTES, heapBytes / RECORDS_PER_HEAP);
         return (int) Math.min(bytes, TransportConfig.DEFAULTS.maxRecordBytes());
     }
 

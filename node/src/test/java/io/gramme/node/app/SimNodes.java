@@ -116,6 +116,11 @@ public final class SimNodes {
         specs.get(node).maxLevel = level;
     }
 
+    /** Sets the largest record of the nodes that are started afterwards. */
+    public void limitRecords(int bytes) {
+        cluster.net.limitRecords(bytes);
+    }
+
     /** Starts a node on its disk. It is not ready yet when this method returns. */
     public HttpInputs start(int node) {
         SimCluster.Spec spec = specs.get(node);

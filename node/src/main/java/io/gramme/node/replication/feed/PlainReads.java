@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 /**
  * A feed's reads of keys that are not strong. Confined to the feed's event loop.
  *
- * <p>Siblings that together exceed the largest record never reach a majority, and would stop the feed until a client
+ * <p>Siblings that together exceed the largest record of most owners never reach a majority, and would stop the feed until a client
  * resolves them. The feed therefore delivers the merge of all owners for such a key. A later majority may lack some of
  * those versions, so its read counts only if it covers them. Their holder may never return, so the connection then
  * ends after a few reads: only a new one may go backwards.

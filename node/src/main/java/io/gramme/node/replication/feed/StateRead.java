@@ -36,7 +36,7 @@ record StateRead(Key key, boolean fromAllOwners, int budgetMillis, RequestTimeli
     /** A state or a failure. */
     sealed interface Result {}
 
-    /** @param isOversized whether all owners were read, and their merge is too large to store */
+    /** @param isOversized whether all owners were read, and their merge is too large for some heaps */
     record Read(Change change, LastReadSummary state, boolean isOversized) implements Result {
         Read(Change change, LastReadSummary state) {
             this(change, state, false);
@@ -106,7 +106,7 @@ record StateRead(Key key, boolean fromAllOwners, int budgetMillis, RequestTimeli
                 : new Change(key, view, Change.Kind.VALUE, isRendered(view, record), 0, 0, 0);
         boolean isOversized = fromAllOwners
                 && RecordCodec.sizeBound(record) + RecordCodec.MARKER_BYTES
-                        > store.records().storage().maxRecordBytes();
+                        > store.records().storage().maxCommonRecordBytes();
         return new Read(
                 change, LastReadSummary.of(store.records().versionHash(record), record, view, nowMillis), isOversized);
     }

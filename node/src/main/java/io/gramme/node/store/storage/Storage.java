@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * and callbacks run on that loop. Only {@link RecordStore} writes to {@link KeySpace#LIVE} or removes from it.
  */
 public interface Storage {
+    /** Any node stores what a client may write on the largest heap, and half of it holds the largest value. */
+    int COMMON_RECORD_BYTES = 17 << 20;
+
     /** The newest applied record of a key in a space. */
     ReadOutcome read(KeySpace space, Key key);
 
@@ -66,9 +69,14 @@ public interface Storage {
      */
     ReserveOutcome reserve(WriteKind kind, int payloadBytes);
 
-    /** The largest payload that can be stored. */
+    /** The largest payload that this node can store. */
     default int maxRecordBytes() {
         return Integer.MAX_VALUE;
+    }
+
+    /** The largest payload that the other nodes can store too, whatever their heaps are. */
+    default int maxCommonRecordBytes() {
+        return Math.min(maxRecordBytes(), COMMON_RECORD_BYTES);
     }
 
     /** Lowers a limit on a batch of records, so that the batch fits into a message like one large record. */
