@@ -125,7 +125,7 @@ final class AgentFeed implements FeedConnection, FeedSink {
     public void onPage(FeedPage sent) {
         if (!ended) {
             Server from = Objects.requireNonNull(server);
-            Page page = parse(from.format.formatPage(sent, 0));
+            Page page = parse(from.format.formatPage(sent, 0).takeAll());
             backup.tap.onPage(from.node, from.openedMillis, sent, page);
             unread.add(() -> listener.onPage(page));
             deliver();

@@ -5,7 +5,7 @@ import io.gramme.node.api.http.stream.StreamSession;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.sim.SimLoop;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -19,22 +19,29 @@ import org.jspecify.annotations.Nullable;
 final class StreamLink implements StreamPort {
     private static final int MAX_DELAY_NANOS = 1_000_000;
     private static final int MAX_SLOW_DELAY_NANOS = 40_000_000;
+    private static final int SEND_BUFFER_BYTES = 64 << 10;
 
     private final SimLoop loop;
     private final SerialExecutor node;
     private final Randomness random;
     private final Client client;
     private final long delayNanos;
-    private final List<byte[]> unread = new ArrayList<>();
+    private final ArrayDeque<Chunk> unread = new ArrayDeque<>();
     private @Nullable StreamSession session;
     private long lastToNodeNanos;
     private long lastToClientNanos;
     private long unsentBytes;
+    /** The write that waits for room in the send buffer. */
+    private @Nullable Consumer<Boolean> blockedWrite;
+
+    private long waitedMillis;
     private boolean reading = true;
     /** Whether the node has seen the end of the connection. */
     private boolean closedAtNode;
     /** Whether the client has seen the end of the connection. */
     private boolean closedAtClient;
+
+    private record Chunk(byte[] bytes, long arrivalNanos) {}
 
     /** The client's end of the connection. */
     interface Client {
@@ -83,18 +90,19 @@ final class StreamLink implements StreamPort {
 
     /** Sends bytes from the client. */
     void sendFromClient(byte[] bytes) {
-        forEachChunk(bytes, chunk -> scheduleAtNode(() -> deliver(chunk)));
+        forEachChunk(
+                bytes,
+                chunk -> scheduleAtNode(() -> {
+                    unread.add(new Chunk(chunk, loop.nowNanos()));
+                    deliver();
+                }));
     }
 
-    private void deliver(byte[] chunk) {
-        StreamSession current = session;
-        if (closedAtNode || current == null) {
-            return;
-        }
-        if (reading) {
-            current.onBytes(chunk, chunk.length);
-        } else {
-            unread.add(chunk);
+    private void deliver() {
+        while (reading && !closedAtNode && session != null && !unread.isEmpty()) {
+            Chunk chunk = unread.remove();
+            waitedMillis = (loop.nowNanos() - chunk.arrivalNanos) / 1_000_000;
+            session.onBytes(chunk.bytes, chunk.bytes.length);
         }
     }
 
@@ -116,39 +124,39 @@ final class StreamLink implements StreamPort {
     }
 
     @Override
-    public void send(byte[] bytes, int length) {
-        unsentBytes += length;
+    public void write(byte[] part, Consumer<Boolean> onEnd) {
+        unsentBytes += part.length;
         forEachChunk(
-                Arrays.copyOf(bytes, length),
+                part,
                 chunk -> scheduleAtClient(() -> {
                     unsentBytes -= chunk.length;
                     if (!closedAtClient) {
                         client.onBytes(chunk);
                     }
-                    node.execute(this::notifyWritable);
+                    node.execute(this::completeWrite);
                 }));
+        blockedWrite = onEnd;
+        completeWrite();
     }
 
-    private void notifyWritable() {
-        StreamSession current = session;
-        if (!closedAtNode && current != null && unsentBytes < StreamSession.RESUME_BYTES) {
-            current.onWritable();
+    private void completeWrite() {
+        Consumer<Boolean> write = blockedWrite;
+        if (write != null && unsentBytes <= SEND_BUFFER_BYTES) {
+            blockedWrite = null;
+            write.accept(!closedAtNode);
         }
     }
 
     @Override
-    public long unsentBytes() {
-        return unsentBytes;
+    public long waitedMillis() {
+        return waitedMillis;
     }
 
     @Override
     public void setReading(boolean enabled) {
         reading = enabled;
         if (enabled) {
-            List<byte[]> waiting = List.copyOf(unread);
-            unread.clear();
-            // Deliver in order, before any later data.
-            waiting.forEach(this::deliver);
+            node.execute(this::deliver);
         }
     }
 

@@ -23,7 +23,7 @@ public final class ClusterLines {
                 node::wallMillis,
                 cursor -> Base64.getEncoder().encodeToString(FeedCursorCodec.encode(cursor)),
                 null);
-        return new String(format.formatPage(page, 0), StandardCharsets.UTF_8)
+        return new String(format.formatPage(page, 0).takeAll(), StandardCharsets.UTF_8)
                 .lines()
                 .toList();
     }

@@ -1,11 +1,14 @@
 package io.gramme.chaos.http;
 
 import io.gramme.node.api.http.exchange.Call;
+import io.gramme.node.api.http.exchange.ResponseBody;
+import io.gramme.node.base.admission.BucketShare;
 import io.vertx.core.http.HttpMethod;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The node's end of a connection with one complete request. Confined to the node's first event loop. */
@@ -86,10 +89,10 @@ final class ConnectionCall implements Call {
     public void setHeader(CharSequence name, CharSequence value) {}
 
     @Override
-    public void respond(int status, byte @Nullable [] body) {
+    public void respond(int status, @Nullable ResponseBody body, Supplier<BucketShare> share) {
         if (!finished) {
             finished = true;
-            listener.onResponse(status, body == null ? "" : new String(body, StandardCharsets.UTF_8));
+            listener.onResponse(status, body == null ? "" : new String(body.takeAll(), StandardCharsets.UTF_8));
         }
     }
 

@@ -84,6 +84,11 @@ public final class FrameReader {
         return end - position < HEADER_BYTES ? 0 : intAt(position, LENGTH_BYTES);
     }
 
+    /** After {@link #next} has returned {@code null}: whether the input so far ends within a frame. */
+    public boolean isInFrame() {
+        return position < end || bytesToSkip > 0;
+    }
+
     /** Like {@link #incompleteLength}: the target of an incomplete request, or as much of it as has arrived. */
     public String incompleteTarget() {
         int from = position + HEADER_BYTES + 1 + Short.BYTES;

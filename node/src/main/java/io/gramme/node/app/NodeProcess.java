@@ -119,6 +119,7 @@ final class NodeProcess {
                 .setEventLoopPoolSize(shards)
                 // Vert.x serves nothing from the class path, and its cache would outlive a killed process.
                 .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false)));
+        vertx.exceptionHandler(NodeProcess::onHandlerFailure);
         for (int shard = 0; shard < shards; shard++) {
             Context context = ((VertxInternal) vertx).createEventLoopContext();
             contexts.add(context);
@@ -137,6 +138,13 @@ final class NodeProcess {
         if (config.cluster().secret().isPresent()) {
             sockets.prepareTls();
         }
+    }
+
+    private static void onHandlerFailure(Throwable failure) {
+        if (failure instanceof OutOfMemoryError) {
+            FatalStop.halt("the memory for connections is exhausted; raise -XX:MaxDirectMemorySize", failure);
+        }
+        LOG.error("a connection's handler threw an exception", failure);
     }
 
     private static int defaultShardCount() {

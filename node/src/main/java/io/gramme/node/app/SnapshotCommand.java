@@ -2,6 +2,7 @@ package io.gramme.node.app;
 
 import io.gramme.common.text.FileErrors;
 import io.gramme.node.api.http.data.ExportFormatter;
+import io.gramme.node.api.http.exchange.ResponseBody;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.nio.NioFiles;
@@ -233,7 +234,10 @@ final class SnapshotCommand {
             try (OutputStream buffered = new BufferedOutputStream(out, BUFFER_BYTES)) {
                 snapshot.read((key, view) -> {
                     if (ExportFormatter.includes(key, view)) {
-                        buffered.write(lines.line(key, view, snapshot.isDocument(key)));
+                        ResponseBody line = lines.line(key, view, snapshot.isDocument(key));
+                        while (line.length() > 0) {
+                            buffered.write(line.takePart());
+                        }
                         keyCount.incrementAndGet();
                     }
                 });

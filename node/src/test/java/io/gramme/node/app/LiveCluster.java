@@ -2,6 +2,7 @@ package io.gramme.node.app;
 
 import io.gramme.node.api.health.UnmetCondition;
 import io.gramme.node.api.http.RawHttp;
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.config.ConfigLoader;
 import io.gramme.node.base.config.ConfigResult;
 import io.gramme.node.base.config.ConfigSources;
@@ -194,6 +195,10 @@ public final class LiveCluster implements AutoCloseable {
     /** The node itself, for state that no route exposes. */
     public Node node(int node) {
         return nodes.get(node).node();
+    }
+
+    public MemoryBudget memory(int node) {
+        return node(node).ports.memory();
     }
 
     @Override

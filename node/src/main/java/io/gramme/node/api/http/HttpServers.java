@@ -3,12 +3,13 @@ package io.gramme.node.api.http;
 import io.gramme.node.api.http.ConnectionLimiter.Limit;
 import io.gramme.node.api.http.ProtocolGuard.ConnectionTimeouts;
 import io.gramme.node.api.http.data.DataApi;
+import io.gramme.node.api.http.exchange.ConnectionInput;
 import io.gramme.node.api.http.exchange.HttpCall;
-import io.gramme.node.api.http.exchange.HttpSettings;
 import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.vertx.EventLoop;
+import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -16,6 +17,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.impl.HttpServerConnection;
 import io.vertx.core.internal.ContextInternal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Runs the data port on every shard's event loop and the admin port on the control loop. */
@@ -131,11 +134,16 @@ public final class HttpServers {
                 }
             };
             HandshakeLog log = new HandshakeLog(parts.clock());
-            EventLoop loop =
-                    new EventLoop(Vertx.currentContext(), ((ContextInternal) Vertx.currentContext())::reportException);
+            ContextInternal context = (ContextInternal) Vertx.currentContext();
+            EventLoop loop = new EventLoop(context, context::reportException);
             server.connectionHandler(connection -> {
-                limiter.onConnection(connection, ProtocolGuard.install(connection, preprocessor, timeouts, tls, log));
-                ConnectionMemory.install(connection, parts.memory(), loop);
+                ChannelHandlerContext routes = ((HttpServerConnection) connection).channelHandlerContext();
+                ConnectionInput input = new ConnectionInput(parts.memory(), parts.clock(), context::reportException);
+                routes.pipeline().replace("httpDecoder", "httpDecoder", new RequestDecoder(input));
+                routes.pipeline().addBefore("httpDecoder", "input", input);
+                LongSupplier idleMillis = ProtocolGuard.install(routes, preprocessor, timeouts, tls, log);
+                HeadMemory.install(routes.pipeline(), routes.name(), parts.memory(), loop);
+                limiter.onConnection(connection, idleMillis);
             });
             server.requestHandler(request -> {
                 preprocessor.addCommonHeaders(request);
@@ -168,8 +176,6 @@ public final class HttpServers {
         Promise<Integer> boundPort = Promise.promise();
         loop.runOnContext(ignored -> {
             HttpServer server = vertx.createHttpServer(new HttpServerOptions()
-                    .setMaxInitialLineLength(HttpSettings.MAX_LINE_BYTES)
-                    .setMaxHeaderSize(HttpSettings.MAX_HEADER_BYTES)
                     .setAcceptBacklog(BACKLOG)
                     .setHandle100ContinueAutomatically(false)
                     // WebSockets are unused, and their compression handlers would inspect every request.

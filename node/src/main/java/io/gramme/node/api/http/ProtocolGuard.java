@@ -1,13 +1,11 @@
 package io.gramme.node.api.http;
 
-import io.gramme.common.stream.Frame;
+import io.gramme.node.api.http.exchange.ConnectionInput;
 import io.gramme.node.api.http.exchange.Headers;
-import io.gramme.node.api.http.exchange.HttpCall;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RepeatHeader;
 import io.gramme.node.api.http.exchange.RequestHead;
-import io.gramme.node.base.admission.SocketBacklog;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
@@ -31,12 +29,9 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.ReferenceCountUtil;
-import io.vertx.core.http.HttpConnection;
-import io.vertx.core.http.impl.HttpServerConnection;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces HTTP/1.1 rules between the decoder and Vert.x on each connection. It validates request heads
@@ -66,21 +61,13 @@ final class ProtocolGuard extends ChannelDuplexHandler {
     private static final Problem HTTPS_REQUIRED =
             Problem.of(400, "https-required", "this port requires TLS: use https:// instead of http://");
 
-    /** Rejects a pipelined upgrade, because the bytes after it have already been decoded as HTTP. */
-    private static final Problem PIPELINED_UPGRADE = Problem.of(
-            400,
-            "malformed-request",
-            "a client stream can only start after all earlier requests on the connection have completed");
-
-    /** The number of requests whose response is not complete. */
-    private int pendingResponses;
+    /** Whether a request lacks the end of its response. The {@link ConnectionInput} holds back the next request. */
+    private boolean isResponsePending;
 
     /** When the connection was opened, or when its last response was complete. */
     private long lastActiveMillis;
 
-    /** Created for the first pipelined request, which Vert.x holds back; it soon stops reading too. */
-    private @Nullable SocketBacklog arrivals;
-
+    private final ConnectionInput input;
     private final RequestPreprocessor preprocessor;
     private final ConnectionTimeouts timeouts;
 
@@ -92,7 +79,6 @@ final class ProtocolGuard extends ChannelDuplexHandler {
     private boolean awaitsContinue;
 
     private boolean discardingInput;
-    private boolean badBodyResponsePending;
     /** Whether the last response was an error that ends the connection. */
     private boolean sentFinalError;
 
@@ -100,7 +86,8 @@ final class ProtocolGuard extends ChannelDuplexHandler {
     /** Whether the client uses plain HTTP although TLS is required. */
     private boolean plainHttp;
 
-    private ProtocolGuard(RequestPreprocessor preprocessor, ConnectionTimeouts timeouts) {
+    private ProtocolGuard(ConnectionInput input, RequestPreprocessor preprocessor, ConnectionTimeouts timeouts) {
+        this.input = input;
         this.preprocessor = preprocessor;
         this.timeouts = timeouts;
         this.lastActiveMillis = preprocessor.monotonicMillis();
@@ -120,29 +107,24 @@ final class ProtocolGuard extends ChannelDuplexHandler {
 
     /** Guards a new connection. Returns the source of its idle time, which is 0 while it is in use. */
     static LongSupplier install(
-            HttpConnection connection,
+            ChannelHandlerContext context,
             RequestPreprocessor preprocessor,
             ConnectionTimeouts timeouts,
             HttpTls tls,
             HandshakeLog log) {
-        if (connection instanceof HttpServerConnection http) {
-            ChannelHandlerContext context = http.channelHandlerContext();
-            ProtocolGuard guard = new ProtocolGuard(preprocessor, timeouts);
-            context.pipeline().addBefore(context.name(), "guard", guard);
-            context.pipeline()
-                    .addFirst(
-                            "door", new TlsDetector(tls, log, () -> guard.plainHttp = true, timeouts.handshakeMillis));
-            // Fires twice per idle timeout, because the first event ignores the progress of pending writes.
-            context.pipeline()
-                    .addFirst("idle", new IdleStateHandler(true, 0, 0, timeouts.idleMillis / 2, TimeUnit.MILLISECONDS));
-            return () -> guard.idleMillis(context);
-        }
-        return () -> 0;
+        ProtocolGuard guard = new ProtocolGuard(ConnectionInput.of(context.channel()), preprocessor, timeouts);
+        context.pipeline().addBefore(context.name(), "guard", guard);
+        context.pipeline()
+                .addFirst("door", new TlsDetector(tls, log, () -> guard.plainHttp = true, timeouts.handshakeMillis));
+        // Fires twice per idle timeout, because the first event ignores the progress of pending writes.
+        context.pipeline()
+                .addFirst("idle", new IdleStateHandler(true, 0, 0, timeouts.idleMillis / 2, TimeUnit.MILLISECONDS));
+        return () -> guard.idleMillis(context);
     }
 
     /** The request that opens a client stream never completes, so a stream is never idle. */
     private long idleMillis(ChannelHandlerContext context) {
-        return pendingResponses > 0 || !context.channel().isWritable()
+        return isResponsePending || !context.channel().isWritable()
                 ? 0
                 : preprocessor.monotonicMillis() - lastActiveMillis;
     }
@@ -151,6 +133,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
     static void uninstall(ChannelPipeline pipeline) {
         pipeline.remove("guard");
         pipeline.remove("idle");
+        ConnectionInput.of(pipeline.channel()).setResponding(false);
     }
 
     @Override
@@ -193,8 +176,9 @@ final class ProtocolGuard extends ChannelDuplexHandler {
         if (discardingInput) {
             ReferenceCountUtil.release(message);
         } else if (message instanceof HttpRequest request) {
-            markIfQueued(request.headers());
-            pendingResponses++;
+            isResponsePending = true;
+            input.setResponding(true);
+            input.setInRequest(!(message instanceof LastHttpContent));
             methodTakesBody = METHODS_WITH_BODY.contains(request.method());
             isRepeat =
                     methodTakesBody && RepeatHeader.isRepeat(request.headers().get(Headers.REPEAT));
@@ -207,38 +191,9 @@ final class ProtocolGuard extends ChannelDuplexHandler {
             onMalformedBody(context);
         } else {
             awaitsContinue &= !(message instanceof LastHttpContent);
+            input.setInRequest(!(message instanceof LastHttpContent));
             context.fireChannelRead(message);
         }
-    }
-
-    @Override
-    public void channelReadComplete(ChannelHandlerContext context) {
-        context.fireChannelReadComplete();
-        trackReading(context);
-    }
-
-    /** Called when the reading resumes. */
-    @Override
-    public void read(ChannelHandlerContext context) {
-        trackReading(context);
-        context.read();
-    }
-
-    private void trackReading(ChannelHandlerContext context) {
-        if (arrivals != null) {
-            arrivals.setReading(context.channel().config().isAutoRead(), preprocessor.monotonicNanos());
-        }
-    }
-
-    /** The wait behind earlier requests counts against a request's deadline. */
-    private void markIfQueued(HttpHeaders headers) {
-        if (arrivals == null && pendingResponses == 0) {
-            headers.remove(HttpCall.QUEUED_SINCE);
-            return;
-        }
-        long nowNanos = preprocessor.monotonicNanos();
-        arrivals = arrivals == null ? new SocketBacklog(nowNanos) : arrivals;
-        headers.set(HttpCall.QUEUED_SINCE, Long.toString(arrivals.arrivalNanos(nowNanos)));
     }
 
     @SuppressWarnings("ReferenceEquality") // Vert.x accepts only the two constants, not equal values (http/1.1)
@@ -255,9 +210,6 @@ final class ProtocolGuard extends ChannelDuplexHandler {
             return;
         }
         Problem problem = request.decoderResult().isFailure() ? null : RequestHead.validate(request);
-        if (problem == null && pendingResponses > 1 && request.uri().startsWith(Frame.PATH)) {
-            problem = PIPELINED_UPGRADE;
-        }
         if (problem != null) {
             request.setDecoderResult(DecoderResult.failure(new RequestHead.RejectedException(problem)));
         }
@@ -271,15 +223,12 @@ final class ProtocolGuard extends ChannelDuplexHandler {
 
     private void onMalformedBody(ChannelHandlerContext context) {
         discardingInput = true;
-        if (pendingResponses == 0) {
+        if (!isResponsePending) {
             context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
-        } else if (!methodTakesBody || (responseStarted && pendingResponses == 1)) {
+        } else if (!methodTakesBody || responseStarted) {
             context.fireChannelRead(LastHttpContent.EMPTY_LAST_CONTENT);
         } else {
-            badBodyResponsePending = true;
-            if (pendingResponses == 1) {
-                rejectMalformedBody(context);
-            }
+            rejectMalformedBody(context);
         }
     }
 
@@ -296,17 +245,15 @@ final class ProtocolGuard extends ChannelDuplexHandler {
             sentFinalError = response.status().code() >= 400
                     && response.headers().contains(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE, true);
         }
-        boolean endsResponse = message instanceof LastHttpContent && responseStarted;
-        context.write(message, promise);
-        if (!endsResponse) {
+        if (!(message instanceof LastHttpContent && responseStarted)) {
+            context.write(message, promise);
             return;
         }
         responseStarted = false;
-        pendingResponses--;
+        isResponsePending = false;
         lastActiveMillis = preprocessor.monotonicMillis();
-        if (badBodyResponsePending && pendingResponses == 1) {
-            rejectMalformedBody(context);
-        } else if (discardingInput && pendingResponses == 0) {
+        context.write(message, promise.unvoid().addListener(written -> input.setResponding(false)));
+        if (discardingInput) {
             context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         }
     }

@@ -40,10 +40,6 @@ final class RequestPreprocessor {
         return requestIds.get();
     }
 
-    long monotonicNanos() {
-        return clock.monotonicNanos();
-    }
-
     long monotonicMillis() {
         return clock.monotonicMillis();
     }

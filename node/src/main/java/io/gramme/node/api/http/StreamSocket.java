@@ -1,6 +1,8 @@
 package io.gramme.node.api.http;
 
 import io.gramme.common.stream.Frame;
+import io.gramme.node.api.http.exchange.ClientSockets;
+import io.gramme.node.api.http.exchange.ConnectionInput;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.stream.StreamPort;
 import io.gramme.node.api.http.stream.StreamSession;
@@ -9,15 +11,13 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPipeline;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.ReferenceCountUtil;
 import io.vertx.core.internal.ContextInternal;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -26,15 +26,14 @@ import org.jspecify.annotations.Nullable;
  * server therefore still counts the connection and closes it on shutdown. Confined to the connection's event loop.
  */
 final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamPort {
-    /** The size of one read or write. Splitting writes makes a slow client's progress visible. */
+    /** The size of one read. */
     static final int CHUNK_BYTES = 1 << 16;
 
-    private static final WriteBufferWaterMark WATER_MARKS =
-            new WriteBufferWaterMark(StreamSession.RESUME_BYTES, StreamSession.FULL_BYTES);
     private static final long LINGER_MILLIS = 1_000;
 
     private final ChannelHandlerContext serverContext;
     private final Channel channel;
+    private final ConnectionInput input;
     private final ContextInternal loop;
     private final byte[] readBuffer;
     private @Nullable StreamSession session;
@@ -46,6 +45,7 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
     StreamSocket(ChannelHandlerContext serverContext, ContextInternal loop, byte[] readBuffer) {
         this.serverContext = serverContext;
         this.channel = serverContext.channel();
+        this.input = ConnectionInput.of(channel);
         this.loop = loop;
         this.readBuffer = readBuffer;
     }
@@ -53,16 +53,17 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
     /** Sends 101 Switching Protocols and starts the session. Bytes already received are processed immediately. */
     void upgrade(String requestId, Function<StreamPort, StreamSession> sessionFactory) {
         ChannelPipeline pipeline = channel.pipeline();
-        channel.config().setWriteBufferWaterMark(WATER_MARKS);
         pipeline.remove("httpEncoder");
         ProtocolGuard.uninstall(pipeline);
-        ConnectionMemory.uninstall(pipeline);
+        HeadMemory.uninstall(pipeline);
         pipeline.addBefore(serverContext.name(), "stream", this);
         byte[] response = ("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: " + Frame.PROTOCOL
                         + "\r\n" + Headers.API + ": " + Headers.API_LEVEL + "\r\n" + Headers.REQUEST_ID + ": "
                         + requestId + "\r\n\r\n")
                 .getBytes(StandardCharsets.ISO_8859_1);
-        send(response, response.length);
+        serverContext.writeAndFlush(Unpooled.wrappedBuffer(response), serverContext.voidPromise());
+        input.setInRequest(false);
+        input.onEnd(this::close);
         session = sessionFactory.apply(this);
         // Removing the decoder forwards any bytes that it read past the request.
         pipeline.remove("httpDecoder");
@@ -73,7 +74,7 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
         dispatch(StreamSession::drain);
     }
 
-    private void dispatch(java.util.function.Consumer<StreamSession> event) {
+    private void dispatch(Consumer<StreamSession> event) {
         StreamSession current = session;
         if (current != null) {
             loop.dispatch(current, event::accept);
@@ -97,13 +98,7 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
             bytes.readBytes(readBuffer, 0, length);
             target.onBytes(readBuffer, length);
         }
-    }
-
-    @Override
-    public void channelWritabilityChanged(ChannelHandlerContext context) {
-        if (channel.isWritable()) {
-            dispatch(StreamSession::onWritable);
-        }
+        input.setInRequest(target.isInFrame());
     }
 
     @Override
@@ -113,53 +108,42 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
     }
 
     @Override
-    public void send(byte[] bytes, int length) {
-        write(bytes, length);
-        serverContext.flush();
+    public void write(byte[] part, Consumer<Boolean> onEnd) {
+        serverContext.writeAndFlush(Unpooled.wrappedBuffer(part)).addListener(write -> {
+            if (!write.isSuccess()) {
+                input.checkMemory(write.cause());
+            }
+            loop.dispatch(write.isSuccess(), onEnd::accept);
+        });
     }
 
     @Override
-    public void send(List<byte[]> parts) {
-        parts.forEach(part -> write(part, part.length));
-        serverContext.flush();
-    }
-
-    private void write(byte[] bytes, int length) {
-        for (int offset = 0; offset < length; offset += CHUNK_BYTES) {
-            int size = Math.min(CHUNK_BYTES, length - offset);
-            ByteBuf buffer = channel.alloc().directBuffer(size);
-            buffer.writeBytes(bytes, offset, size);
-            serverContext.write(buffer, serverContext.voidPromise());
-        }
+    public long idleMillis() {
+        return ClientSockets.idleMillis(channel);
     }
 
     @Override
-    public long unsentBytes() {
-        ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
-        return outbound == null ? 0 : outbound.totalPendingWriteBytes();
+    public long waitedMillis() {
+        return input.waitedMillis();
     }
 
     @Override
     public void setReading(boolean on) {
-        channel.config().setAutoRead(on);
+        input.setPaused(!on);
     }
 
     @Override
     public void end() {
         setReading(true);
-        serverContext.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(flushed -> {
-            if (channel instanceof DuplexChannel duplex && channel.isActive()) {
-                // A full close while the client is sending would cause a reset and lose the last response.
-                ProtocolGuard.halfClose(serverContext, duplex);
-                channel.eventLoop().schedule(this::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
-            }
-        });
+        if (channel instanceof DuplexChannel duplex && channel.isActive()) {
+            // A full close while the client is sending would cause a reset and lose the last response.
+            ProtocolGuard.halfClose(serverContext, duplex);
+            channel.eventLoop().schedule(this::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 
     @Override
     public void close() {
-        // Closing from the head of the pipeline does not wait for the pending writes, as TLS would.
-        ChannelHandlerContext first = channel.pipeline().firstContext();
-        (first == null || unsentBytes() == 0 ? serverContext : first).close();
+        ClientSockets.close(channel);
     }
 }

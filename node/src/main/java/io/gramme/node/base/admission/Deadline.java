@@ -76,13 +76,19 @@ public final class Deadline {
         if (pauses == null) {
             return Integer.MAX_VALUE;
         }
-        Clock clock = pauses.clock();
-        // A suspended machine may show only on the wall clock.
-        long elapsedMillis = Math.max(
-                (clock.monotonicNanos() - arrivalNanos) / 1_000_000, clock.localWallMillis() - arrivalWallMillis - 1);
         boolean waitsForPeers = limits.peerWaitMillis > limits.timeoutMillis && !spansPause();
-        long remainingMillis = (waitsForPeers ? limits.peerWaitMillis : limits.timeoutMillis) - elapsedMillis;
+        long remainingMillis = (waitsForPeers ? limits.peerWaitMillis : limits.timeoutMillis) - elapsedMillis();
         return abandoned ? 0 : Math.min(remainingMillis, millisUntilStartTime());
+    }
+
+    /** The time since the change arrived. A suspended machine may show only on the wall clock. */
+    public long elapsedMillis() {
+        if (pauses == null) {
+            return 0;
+        }
+        Clock clock = pauses.clock();
+        return Math.max(
+                (clock.monotonicNanos() - arrivalNanos) / 1_000_000, clock.localWallMillis() - arrivalWallMillis - 1);
     }
 
     private long millisUntilStartTime() {

@@ -43,6 +43,15 @@ public final class FairSlots {
         return heldByBucket.getOrDefault(share.name(), 0L);
     }
 
+    /** The most that any other bucket holds. */
+    long mostHeldByOthers(BucketShare share) {
+        long most = 0;
+        for (Map.Entry<ByteBuffer, Long> bucket : heldByBucket.entrySet()) {
+            most = bucket.getValue() > most && !bucket.getKey().equals(share.name()) ? bucket.getValue() : most;
+        }
+        return most;
+    }
+
     /** The mean over the buckets that hold any slots. */
     long meanHeld() {
         return used / Math.max(1, heldByBucket.size());

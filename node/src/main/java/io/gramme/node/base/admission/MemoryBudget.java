@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  * The node's memory for everything whose size a client or a peer decides (decision 80). Such data is counted in a
  * {@link MemoryHold} of one {@link MemoryPool}, before it is allocated if its size is known. Thread-safe.
  *
- * <p>A request fits while the <em>other</em> requests hold less than the pool's limit, so the largest one fits too. A
- * ceiling on all pools together keeps several of them from overshooting at once.
+ * <p>A request fits while the <em>other</em> requests hold less than the pool's limit, so the largest one fits too. If
+ * its bucket holds more, the two together must be within the bucket's share. What one bucket holds beyond four fifths of
+ * a pool does not count against the others, so that a slow transfer of the largest size blocks only its own bucket. A
+ * ceiling on all pools together keeps several requests from overshooting at once.
  *
  * <p>Waits cannot form a cycle, even between nodes: a body waits before its request holds anything, a coordinator waits
  * for a record while it holds only a body, and replicas never wait.
@@ -60,8 +62,8 @@ public final class MemoryBudget {
         public static final Size UNLIMITED = new Size(1L << 50, 1L << 50, 1);
 
         /**
-         * G1 may need twice a large array's size, and the storage index takes a quarter of the heap. Unsent responses
-         * are in direct memory.
+         * G1 may need twice a large array's size, and the storage index takes a quarter of the heap. Each unsent
+         * response has one of its parts in direct memory.
          */
         public long limitBytes(MemoryPool pool) {
             return switch (pool) {
@@ -73,6 +75,20 @@ public final class MemoryBudget {
             };
         }
     }
+
+    /**
+     * A change of one hold.
+     *
+     * @param share {@code null} if no share limits it
+     * @param heldBytes what the hold has in this pool already
+     * @param addedBytes negative to free bytes
+     */
+    record Claim(
+            MemoryPool pool,
+            @Nullable String requestId,
+            @Nullable BucketShare share,
+            long heldBytes,
+            long addedBytes) {}
 
     private static final class Pool {
         final long limitBytes;
@@ -157,39 +173,50 @@ public final class MemoryBudget {
         metrics.shed(reason);
     }
 
-    /** Whether a read may keep further large results. */
-    public boolean hasRoomFor(String requestId) {
-        return hasRoom(MemoryPool.READS, requestId, SMALL_BYTES);
+    /** Whether a large hold without a share would fit. If not, stalled transfers are evicted. */
+    public boolean hasRoom(MemoryPool pool, long bytes) {
+        return fits(new Claim(pool, null, null, 0, bytes));
     }
 
-    /** Whether a large hold would fit. If not, slow clients are evicted. */
-    public synchronized boolean hasRoom(MemoryPool pool, @Nullable String requestId, long bytes) {
-        Pool state = pool(pool);
-        long usedBytes = state.usedBytes.get();
-        long ownBytes = requestId == null ? 0 : state.bytesByRequest.getOrDefault(requestId, 0L);
-        boolean isBelowCeiling = largeBytes + bytes <= ceilingBytes || largeBytes - ownBytes <= ceilingBytes / 2;
+    /** If the claim does not fit, stalled transfers are evicted. */
+    synchronized boolean fits(Claim claim) {
+        Pool state = pool(claim.pool);
+        long ownBytes = claim.requestId == null || claim.pool == MemoryPool.SMALL
+                ? claim.heldBytes
+                : state.bytesByRequest.getOrDefault(claim.requestId, 0L);
+        long othersBytes = state.usedBytes.get() - ownBytes;
+        if (claim.share != null && claim.pool != MemoryPool.SMALL) {
+            othersBytes -= Math.max(0, state.bytesByBucket.mostHeldByOthers(claim.share) - state.limitBytes / 5 * 4);
+        }
+        boolean fits = isWithinShare(claim, ownBytes, othersBytes)
+                && (claim.pool == MemoryPool.SMALL || isWithinLimit(claim, ownBytes, othersBytes));
+        if (!fits) {
+            lookForStalledTransfers();
+        }
+        return fits;
+    }
+
+    private boolean isWithinShare(Claim claim, long ownBytes, long othersBytes) {
+        if (claim.share == null) {
+            return true;
+        }
+        Pool state = pool(claim.pool);
+        long bucketBytes = state.bytesByBucket.held(claim.share) - ownBytes;
+        long wantedBytes = ownBytes + claim.addedBytes;
+        long limitBytes = claim.pool == MemoryPool.SMALL ? state.limitBytes / 4 * 3 : state.limitBytes;
+        return bucketBytes <= 0
+                || claim.share.allows(bucketBytes + wantedBytes, limitBytes - othersBytes - wantedBytes);
+    }
+
+    private boolean isWithinLimit(Claim claim, long ownBytes, long othersBytes) {
+        long limitBytes = limitBytes(claim.pool);
+        boolean isBelowCeiling =
+                largeBytes + claim.addedBytes <= ceilingBytes || largeBytes - ownBytes <= ceilingBytes / 2;
         // A request takes several pools in turn, and must not be stopped by what it holds in the earlier ones.
-        boolean isAlone = usedBytes == ownBytes && pool != MemoryPool.UPLOADS;
-        boolean fits = isAlone
-                || (usedBytes - ownBytes < state.limitBytes && isBelowCeiling)
-                || (pool.isForPeers() && usedBytes + bytes <= state.limitBytes);
-        if (!fits) {
-            lookForSlowClients();
-        }
-        return fits;
-    }
-
-    /** Whether the bucket's other requests leave room for this one. If not, slow clients are evicted. */
-    synchronized boolean isWithinShare(MemoryPool pool, BucketShare share, @Nullable String requestId, long heldBytes) {
-        Pool state = pool(pool);
-        long ownBytes = requestId == null ? heldBytes : state.bytesByRequest.getOrDefault(requestId, heldBytes);
-        long bucketBytes = state.bytesByBucket.held(share) - ownBytes;
-        long limitBytes = pool == MemoryPool.SMALL ? state.limitBytes / 4 * 3 : state.limitBytes;
-        boolean fits = bucketBytes <= 0 || share.allows(bucketBytes, limitBytes - state.usedBytes.get() + ownBytes);
-        if (!fits) {
-            lookForSlowClients();
-        }
-        return fits;
+        boolean isAlone = othersBytes == 0 && claim.pool != MemoryPool.UPLOADS;
+        return isAlone
+                || (othersBytes < limitBytes && isBelowCeiling)
+                || (claim.pool.isForPeers() && usedBytes(claim.pool) + claim.addedBytes <= limitBytes);
     }
 
     /** The number of shares that buckets hold of the pools and their queues. */
@@ -207,40 +234,44 @@ public final class MemoryBudget {
         }
     }
 
-    /** Adds bytes to a pool, or frees them if they are negative. Returns {@code false} if they do not fit. */
-    boolean count(MemoryPool pool, @Nullable String requestId, long bytes, boolean isTiny, boolean evenIfFull) {
-        boolean counted = pool == MemoryPool.SMALL
-                ? countSmall(bytes, isTiny, evenIfFull)
-                : countLarge(pool, requestId, bytes, evenIfFull);
-        if (bytes < 0 && waiters > 0) {
+    /** Returns {@code false} if the claim does not fit. */
+    boolean count(Claim claim, boolean evenIfFull) {
+        boolean counted =
+                claim.pool == MemoryPool.SMALL ? countSmall(claim, evenIfFull) : countLarge(claim, evenIfFull);
+        if (claim.addedBytes < 0 && waiters > 0) {
             wakeFirstWaiters();
         }
         return counted;
     }
 
-    private boolean countSmall(long bytes, boolean isTiny, boolean evenIfFull) {
+    private boolean countSmall(Claim claim, boolean evenIfFull) {
+        long bytes = claim.addedBytes;
+        if (bytes > 0 && claim.share != null && !evenIfFull && !fits(claim)) {
+            return false;
+        }
         Pool state = pool(MemoryPool.SMALL);
         long othersBytes = state.usedBytes.getAndAdd(bytes);
+        boolean isTiny = claim.heldBytes + bytes <= TINY_BYTES;
         if (bytes <= 0 || othersBytes < (isTiny ? state.limitBytes : state.limitBytes / 4 * 3)) {
             return true;
         }
-        lookForSlowClients();
+        lookForStalledTransfers();
         if (!evenIfFull) {
             state.usedBytes.addAndGet(-bytes);
         }
         return evenIfFull;
     }
 
-    private synchronized boolean countLarge(
-            MemoryPool pool, @Nullable String requestId, long bytes, boolean evenIfFull) {
-        if (bytes > 0 && !hasRoom(pool, requestId, bytes) && !evenIfFull) {
+    private synchronized boolean countLarge(Claim claim, boolean evenIfFull) {
+        long bytes = claim.addedBytes;
+        if (bytes > 0 && !fits(claim) && !evenIfFull) {
             return false;
         }
-        Pool state = pool(pool);
+        Pool state = pool(claim.pool);
         state.usedBytes.addAndGet(bytes);
         largeBytes += bytes;
-        if (requestId != null && bytes != 0) {
-            state.bytesByRequest.merge(requestId, bytes, (held, added) -> held + added == 0 ? null : held + added);
+        if (claim.requestId != null && bytes != 0) {
+            state.bytesByRequest.merge(claim.requestId, bytes, (held, more) -> held + more == 0 ? null : held + more);
         }
         return true;
     }
@@ -250,7 +281,7 @@ public final class MemoryBudget {
         return clock.monotonicMillis();
     }
 
-    private void lookForSlowClients() {
+    private void lookForStalledTransfers() {
         long nowMillis = nowMillis();
         if (nowMillis - nextScanMillis >= 0) {
             nextScanMillis = nowMillis + SCAN_INTERVAL_MILLIS;
@@ -283,7 +314,7 @@ public final class MemoryBudget {
 
     /** Returns {@code false} if too many are waiting. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // only reads take no lock
-    synchronized boolean enqueue(MemoryHold.Wait wait) {
+    synchronized boolean enqueue(MemoryHold.Wait wait, boolean goesFirst) {
         Pool state = pool(wait.queue);
         ArrayDeque<MemoryHold.Wait> queue = state.queues.getOrDefault(wait.bucket, new ArrayDeque<>());
         int free = maxWaiters - state.waiters;
@@ -291,7 +322,11 @@ public final class MemoryBudget {
             return false;
         }
         state.queues.put(wait.bucket, queue);
-        queue.add(wait);
+        if (goesFirst) {
+            queue.addFirst(wait);
+        } else {
+            queue.addLast(wait);
+        }
         state.waiters++;
         waiters++;
         return true;
@@ -311,9 +346,7 @@ public final class MemoryBudget {
 
     private synchronized void wakeFirstWaiters() {
         for (Pool state : pools.values()) {
-            if (state.usedBytes.get() < state.limitBytes) {
-                state.queues.values().forEach(queue -> queue.element().wake());
-            }
+            state.queues.values().forEach(queue -> queue.element().wake());
         }
     }
 }

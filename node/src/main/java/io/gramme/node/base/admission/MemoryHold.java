@@ -1,10 +1,11 @@
 package io.gramme.node.base.admission;
 
+import io.gramme.node.base.admission.MemoryBudget.Claim;
 import io.gramme.node.base.metrics.AdmissionMetrics.ShedReason;
 import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.base.runtime.Timers;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,10 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class MemoryHold implements AutoCloseable {
     private static final long RETRY_MILLIS = 100;
 
-    /** A client is slow if it has transferred less than this per millisecond, for at least a second. */
-    private static final long MIN_BYTES_PER_MILLI = 256;
-
-    private static final long SLOW_AFTER_MILLIS = 1_000;
+    /** How often a transfer is checked for progress while the memory is short. */
+    private static final long CHECK_MILLIS = 250;
 
     private final @Nullable MemoryBudget budget;
     private final MemoryPool pool;
@@ -61,6 +60,12 @@ public final class MemoryHold implements AutoCloseable {
         return bytes == 0 || resize(heldBytes + bytes, false);
     }
 
+    /** Whether a further large value would fit. If not, stalled transfers are evicted. */
+    public synchronized boolean hasRoom() {
+        long bytesInPool = countedIn == pool ? heldBytes : 0;
+        return budget == null || budget.fits(new Claim(pool, requestId, share, bytesInPool, MemoryBudget.SMALL_BYTES));
+    }
+
     /** Counts bytes that exist already, even beyond the limit. */
     public synchronized void add(long bytes) {
         resize(heldBytes + bytes, true);
@@ -79,14 +84,11 @@ public final class MemoryHold implements AutoCloseable {
         long addedBytes = target == countedIn ? bytes - heldBytes : bytes;
         long sharedBefore = sharedBytes(heldBytes);
         long sharedAfter = sharedBytes(bytes);
-        boolean isChecked = !evenIfFull && sharedAfter > sharedBefore;
-        if (isChecked && share != null && !budget.isWithinShare(target, share, requestId, bytes - addedBytes)) {
-            return false;
-        }
-        if (!budget.count(target, requestId, addedBytes, bytes <= MemoryBudget.TINY_BYTES, evenIfFull)) {
+        Claim claim = new Claim(target, requestId, sharedAfter > 0 ? share : null, bytes - addedBytes, addedBytes);
+        if (!budget.count(claim, evenIfFull)) {
             return false;
         } else if (target != countedIn) {
-            budget.count(countedIn, requestId, -heldBytes, true, true);
+            budget.count(new Claim(countedIn, requestId, null, heldBytes, -heldBytes), true);
         }
         if (share != null && sharedBefore + sharedAfter > 0) {
             budget.countShare(share, countedIn, sharedBefore, target, sharedAfter);
@@ -97,18 +99,25 @@ public final class MemoryHold implements AutoCloseable {
     }
 
     /**
-     * Reserves the bytes of an empty hold once they fit, in the order of its bucket's calls.
+     * Reserves more bytes once they fit, in the order of its bucket's calls. A hold that already has a part of the pool
+     * goes first, so that admitted work finishes.
      *
      * @param onEnd receives whether they were reserved, possibly within this call; never called after the release
      */
     public void await(long bytes, long maxWaitMillis, Timers timers, Consumer<Boolean> onEnd) {
-        boolean mayOvertake =
-                budget == null || bytes <= MemoryBudget.TINY_BYTES || !budget.hasWaiters(poolFor(bytes), share);
+        boolean mayOvertake = budget == null
+                || heldBytes + bytes <= MemoryBudget.TINY_BYTES
+                || isAdmittedFor(bytes)
+                || !budget.hasWaiters(poolFor(heldBytes + bytes), share);
         if ((mayOvertake && tryAdd(bytes)) || budget == null) {
             onEnd.accept(true);
         } else {
             new Wait(budget, bytes, budget.nowMillis() + maxWaitMillis, timers, onEnd).begin();
         }
+    }
+
+    private boolean isAdmittedFor(long addedBytes) {
+        return heldBytes > 0 && countedIn == poolFor(heldBytes + addedBytes);
     }
 
     public boolean isWaiting() {
@@ -128,7 +137,7 @@ public final class MemoryHold implements AutoCloseable {
 
         Wait(MemoryBudget owner, long bytes, long untilMillis, Timers timers, Consumer<Boolean> onEnd) {
             this.owner = owner;
-            this.queue = poolFor(bytes);
+            this.queue = poolFor(heldBytes + bytes);
             this.bytes = bytes;
             this.untilMillis = untilMillis;
             this.timers = timers;
@@ -136,7 +145,7 @@ public final class MemoryHold implements AutoCloseable {
         }
 
         void begin() {
-            if (owner.enqueue(this)) {
+            if (owner.enqueue(this, isAdmittedFor(bytes))) {
                 wait = this;
                 onTimer();
             } else {
@@ -159,7 +168,7 @@ public final class MemoryHold implements AutoCloseable {
             }
         }
 
-        /** Each failed attempt also makes the budget look for slow clients. */
+        /** Each failed attempt also makes the budget look for stalled transfers. */
         private void onTimer() {
             retry();
             long remainingMillis = untilMillis - owner.nowMillis();
@@ -181,19 +190,18 @@ public final class MemoryHold implements AutoCloseable {
     }
 
     /**
-     * Makes this hold yield if its client is slow while others need the memory.
+     * Makes this hold yield if its transfer has stalled while others need the memory.
      *
-     * @param progressBytes grows by the bytes that the client sends or reads
      * @param evict must lead to the release
      */
-    public void yieldIfSlow(Timers timers, LongSupplier progressBytes, Runnable evict) {
+    public void yieldIfStalled(Timers timers, BooleanSupplier isStalled, Runnable evict) {
         if (budget != null && watch == null && !isReleased()) {
-            watch = new Watch(budget, timers, progressBytes, evict);
+            watch = new Watch(budget, timers, isStalled, evict);
             budget.setWatched(watch, true);
         }
     }
 
-    /** Ends {@link #yieldIfSlow}, because the node no longer waits for the client. */
+    /** Ends {@link #yieldIfStalled}, because the node no longer waits for the other side. */
     public void stopYielding() {
         if (budget != null && watch != null) {
             budget.setWatched(watch, false);
@@ -201,44 +209,33 @@ public final class MemoryHold implements AutoCloseable {
         }
     }
 
-    /** Measures a client's speed, but only when the memory is short. */
+    /** Checks a transfer on its own event loop, but only when the memory is short. */
     final class Watch {
         private final MemoryBudget owner;
         private final Timers timers;
-        private final LongSupplier progressBytes;
+        private final BooleanSupplier isStalled;
         private final Runnable evict;
-        private long sinceBytes;
-        private volatile long sinceMillis;
-        private volatile boolean queued;
+        /** Guarded by the budget's lock. */
+        private long checkedMillis;
 
-        Watch(MemoryBudget owner, Timers timers, LongSupplier progressBytes, Runnable evict) {
+        Watch(MemoryBudget owner, Timers timers, BooleanSupplier isStalled, Runnable evict) {
             this.owner = owner;
             this.timers = timers;
-            this.progressBytes = progressBytes;
+            this.isStalled = isStalled;
             this.evict = evict;
-            this.sinceBytes = progressBytes.getAsLong();
-            this.sinceMillis = owner.nowMillis();
+            this.checkedMillis = owner.nowMillis();
         }
 
-        /** Thread-safe. */
         void onShortage(long nowMillis) {
-            if (!queued && nowMillis - sinceMillis >= SLOW_AFTER_MILLIS && owner.isTight(countedIn)) {
-                queued = true;
+            if (nowMillis - checkedMillis >= CHECK_MILLIS && owner.isTight(countedIn)) {
+                checkedMillis = nowMillis;
                 timers.schedule(0, this::check);
             }
         }
 
         private void check() {
-            queued = false;
-            if (!equals(watch) || !owner.isTight(countedIn)) {
-                return;
-            }
-            long bytes = progressBytes.getAsLong();
-            long nowMillis = owner.nowMillis();
-            boolean isSlow = bytes - sinceBytes < (nowMillis - sinceMillis) * MIN_BYTES_PER_MILLI;
-            sinceBytes = bytes;
-            sinceMillis = nowMillis;
-            if (isSlow) {
+            if (equals(watch) && owner.isTight(countedIn) && isStalled.getAsBoolean()) {
+                stopYielding();
                 owner.countRefusal(ShedReason.SLOW_CLIENT);
                 evict.run();
             }

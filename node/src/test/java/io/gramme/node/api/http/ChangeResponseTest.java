@@ -87,7 +87,7 @@ class ChangeResponseTest {
         int writes = feed.request().writeCount();
         cluster.run(Duration.ofSeconds(20));
 
-        assertThat(feed.ofType("value")).hasSize(8);
+        assertThat(cluster.nodes().memory(0).usedBytes(MemoryPool.READS)).isBetween(8L * MEBIBYTE, 9L * MEBIBYTE);
         assertThat(feed.request().writeCount())
                 .as("a heartbeat would keep the idle timeout from closing the connection")
                 .isEqualTo(writes);
@@ -118,7 +118,8 @@ class ChangeResponseTest {
     @Test
     void slowConsumersShareALimitWithoutStoppingOthers() {
         MemoryBudget memory = cluster.nodes().memory(0);
-        memory.hold(MemoryPool.READS).add(memory.limitBytes(MemoryPool.READS) / 2 - (16 << 20));
+        long othersBytes = memory.limitBytes(MemoryPool.READS) / 2 - (16 << 20);
+        memory.hold(MemoryPool.READS).add(othersBytes);
         List<SimFeed> slow = List.of(follow("", Map.of()), follow("", Map.of()), follow("", Map.of()));
         slow.forEach(feed -> feed.request().stall());
         SimFeed fast = follow("", Map.of());
@@ -127,7 +128,7 @@ class ChangeResponseTest {
 
         assertThat(fast.ofType("value")).hasSize(8);
         // The 16 MiB also hold the pages that are being built, so some feeds stop early.
-        assertThat(slow).allSatisfy(feed -> assertThat(feed.ofType("value")).hasSizeBetween(1, 5));
+        assertThat(memory.usedBytes(MemoryPool.READS) - othersBytes).isBetween(3L * MEBIBYTE, 16L * MEBIBYTE);
         slow.subList(1, 3).forEach(feed -> onLoop(feed.request()::close));
         onLoop(slow.get(0).request()::resumeReading);
         slow.get(0).awaitKey("k7");

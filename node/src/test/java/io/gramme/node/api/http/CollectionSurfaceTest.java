@@ -189,8 +189,8 @@ class CollectionSurfaceTest {
         try (SnapshotMerger snapshot = SnapshotMerger.open(
                 List.of(cluster.nodes().snapshotPart(0), cluster.nodes().snapshotPart(1)), cluster.clock(0))) {
             ExportFormatter format = new ExportFormatter();
-            snapshot.read(
-                    (key, view) -> lines.add(new String(format.line(key, view, snapshot.isDocument(key)), UTF_8)));
+            snapshot.read((key, view) -> lines.add(
+                    new String(format.line(key, view, snapshot.isDocument(key)).takeAll(), UTF_8)));
         }
 
         assertThat(lines)

@@ -204,8 +204,8 @@ class DocumentSnapshotTest {
         List<String> lines = new ArrayList<>();
         ExportFormatter format = new ExportFormatter();
         try (SnapshotMerger snapshot = SnapshotMerger.open(parts, cluster.clock(1))) {
-            snapshot.read((key, view) ->
-                    lines.add(new String(format.line(key, view, snapshot.isDocument(key)), UTF_8).replace('"', '\'')));
+            snapshot.read((key, view) -> lines.add(
+                    new String(format.line(key, view, snapshot.isDocument(key)).takeAll(), UTF_8).replace('"', '\'')));
         }
         return lines;
     }

@@ -111,7 +111,8 @@ class LargeReadsTest {
         start(SimHttpCluster.start(2, SETTINGS).withStrongKeys(), 0);
         assertThat(client.send("PUT " + target + " " + LARGE).status()).isLessThan(300);
         cluster.run(Duration.ofSeconds(1));
-        leaveFree(3 * VALUE_BYTES);
+        // A bucket must leave room for others.
+        leaveFree(4 * VALUE_BYTES);
 
         assertThat(getConcurrently(5, target)).extracting(Response::status).containsExactly(200, 200, 200, 503, 503);
         cluster.run(Duration.ofSeconds(1));
@@ -148,7 +149,6 @@ class LargeReadsTest {
             SimRequest slow =
                     cluster.data(0).begin("GET", "/v1/kv/b?values=true&prefix=k", Map.of("Accept", type), new byte[0]);
             slow.stall();
-            cluster.runUntil("the list has ended", slow::isDone);
             cluster.run(Duration.ofSeconds(1));
             client.expectRejected(503, "overloaded", "GET /v1/kv/b/large");
             client.expect(200, "GET /v1/kv/b/k100000");
@@ -203,11 +203,11 @@ class LargeReadsTest {
 
         List<Response> responses = getConcurrently(6, PATH);
 
-        assertThat(responses).extracting(Response::status).containsExactly(200, 200, 200, 503, 503, 503);
+        assertThat(responses).extracting(Response::status).containsExactly(200, 200, 503, 503, 503, 503);
         JsonNode first = responses.get(0).json();
         assertThat(first.findValuesAsText("sort"))
                 .isEqualTo(items.subList(0, first.path("items").size()));
-        assertThat(responses.subList(0, 3)).anyMatch(response -> response.json().has("next"));
+        assertThat(responses.subList(0, 2)).anyMatch(response -> response.json().has("next"));
     }
 
     @ParameterizedTest
@@ -303,8 +303,8 @@ class LargeReadsTest {
         cluster.run(Duration.ofMillis(50));
 
         assertThat(memory.usedBytes(MemoryPool.READS))
-                .as("two reads, and two results with their copies")
-                .isEqualTo(8L * VALUE_BYTES);
+                .as("two reads, and two results in Base64")
+                .isEqualTo(2L * VALUE_BYTES + 2L * (VALUE_BYTES / 3 * 4));
     }
 
     @Test

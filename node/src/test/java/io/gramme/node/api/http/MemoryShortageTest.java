@@ -91,7 +91,7 @@ class MemoryShortageTest {
         batch.hangAfter(1_500_000);
         cluster.run(Duration.ofMillis(10));
 
-        assertThat(cluster.nodes().memory(0).usedBytes(MemoryPool.UPLOADS)).isBetween(4_500_000L, 9_000_000L);
+        assertThat(cluster.nodes().memory(0).usedBytes(MemoryPool.UPLOADS)).isBetween(1_500_000L, 3_000_000L);
         batch.close();
     }
 
@@ -135,7 +135,7 @@ class MemoryShortageTest {
         SimRequest hung = put(0, "hung", Map.of());
         hung.hangAfter(100_000);
         cluster.run(Duration.ofMillis(10));
-        assertThat(cluster.nodes().memory(0).usedBytes(MemoryPool.UPLOADS)).isEqualTo(3L * VALUE_BYTES);
+        assertThat(cluster.nodes().memory(0).usedBytes(MemoryPool.UPLOADS)).isEqualTo(VALUE_BYTES);
         hung.close();
     }
 

@@ -2,15 +2,15 @@ package io.gramme.node.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gramme.node.base.admission.SocketBacklog;
+import io.gramme.node.base.admission.MemoryBudget;
+import io.gramme.node.base.admission.MemoryHold;
+import io.gramme.node.base.metrics.MemoryPool;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 class PipelinedChangesIT {
-    private static final long SECOND = 1_000_000_000;
-
     @RegisterExtension
     static final ClusterExtension NODES = new ClusterExtension(1);
 
@@ -33,14 +33,42 @@ class PipelinedChangesIT {
     }
 
     @Test
-    void requestsThatAreReadSoonAfterALongStopCountAsOld() {
-        SocketBacklog arrivals = new SocketBacklog(0);
-        arrivals.setReading(false, SECOND);
-        arrivals.setReading(true, 9 * SECOND);
-        arrivals.setReading(false, 9 * SECOND + 1);
-        arrivals.setReading(true, 9 * SECOND + 2);
+    void theWaitBehindAnUploadWithoutMemoryCountsAgainstTheTimeout() throws Exception {
+        MemoryBudget memory = NODES.cluster().memory(0);
+        String put = "PUT /v1/kv/b/%s HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\n";
+        String requests = put.formatted("upload?timeout=1m", 100_000) + "v".repeat(100_000)
+                + put.formatted("late?timeout=1s", 1) + "v";
+        try (RawHttp http = new RawHttp(NODES.dataPort())) {
+            try (MemoryHold uploads = memory.hold(MemoryPool.UPLOADS);
+                    MemoryHold small = memory.hold(MemoryPool.SMALL)) {
+                uploads.add(memory.limitBytes(MemoryPool.UPLOADS));
+                // The node then stops reading, and the second put stays in the socket.
+                small.add(memory.limitBytes(MemoryPool.SMALL) / 3);
+                http.write(requests.getBytes(StandardCharsets.US_ASCII));
+                Thread.sleep(2_500);
+            }
 
-        assertThat(arrivals.arrivalNanos(9 * SECOND + 3)).isEqualTo(SECOND);
-        assertThat(arrivals.arrivalNanos(10 * SECOND)).isEqualTo(10 * SECOND);
+            assertThat(http.read(false).status()).isEqualTo(204);
+            assertThat(http.read(false).status()).isEqualTo(504);
+        }
+        assertThat(RawHttp.get(NODES.dataPort(), "/v1/kv/b/late").status()).isEqualTo(404);
+    }
+
+    /** The put is refused if the node needs more than a moment to start it, but the response must be true. */
+    @Test
+    void aClientThatHasClosedItsSendingSideGetsItsResponse() throws IOException {
+        for (int key = 0; key < 10; key++) {
+            try (RawHttp http = new RawHttp(NODES.dataPort())) {
+                http.write("PUT /v1/kv/half/%d?timeout=1m HTTP/1.1\r\nHost: h\r\nContent-Length: 1\r\n\r\nv"
+                        .formatted(key)
+                        .getBytes(StandardCharsets.US_ASCII));
+                http.endRequests();
+
+                int status = http.read(false).status();
+                int stored = RawHttp.get(NODES.dataPort(), "/v1/kv/half/" + key).status();
+                assertThat(status + " " + stored).isIn("204 200", "504 404");
+                assertThat(http.isClosed()).isTrue();
+            }
+        }
     }
 }

@@ -52,7 +52,9 @@ final class SimRequest {
     private boolean stalled;
     private int bodyBytesToSend = Integer.MAX_VALUE;
     private boolean closed;
+    private int sentBodyBytes;
     private int writeCount;
+    private int largestWriteBytes;
     private int status = 200;
     private boolean headWritten;
     private boolean ended;
@@ -84,14 +86,27 @@ final class SimRequest {
     /** Passes the head to the server, and then the body in chunks. */
     void deliverTo(Consumer<HttpServerRequest> server) {
         server.accept(proxy(HttpServerRequest.class, this::onRequestCall));
-        for (int offset = 0; offset < requestBody.length; offset += CHUNK_BYTES) {
-            if (offset >= bodyBytesToSend) {
+        sendBody();
+    }
+
+    private void sendBody() {
+        while (sentBodyBytes < requestBody.length) {
+            if (sentBodyBytes >= bodyBytesToSend) {
                 return;
             }
-            int end = Math.min(requestBody.length, offset + CHUNK_BYTES);
-            onChunk.handle(Buffer.buffer(Arrays.copyOfRange(requestBody, offset, end)));
+            int offset = sentBodyBytes;
+            sentBodyBytes = Math.min(requestBody.length, offset + CHUNK_BYTES);
+            onChunk.handle(Buffer.buffer(Arrays.copyOfRange(requestBody, offset, sentBodyBytes)));
         }
         onRequestEnd.handle(null);
+    }
+
+    /** Continues a hung upload by about this many bytes. */
+    void sendMore(int bytes) {
+        if (sentBodyBytes < requestBody.length && !ended) {
+            bodyBytesToSend += bytes;
+            sendBody();
+        }
     }
 
     /** Makes the upload hang after about this many bytes. Call before the request is delivered. */
@@ -106,6 +121,15 @@ final class SimRequest {
     /** Returns the number of writes to the response. */
     int writeCount() {
         return writeCount;
+    }
+
+    int largestWriteBytes() {
+        return largestWriteBytes;
+    }
+
+    /** Completes the writes so far, and stays stalled. */
+    void readPending() {
+        takeUnsent().forEach(Promise::complete);
     }
 
     /** Stops reading. The server's writes still appear in {@link #response}, but do not complete. */
@@ -226,6 +250,7 @@ final class SimRequest {
         responseBody.appendBuffer(bytes);
         ended = invoked.getName().equals("end");
         writeCount++;
+        largestWriteBytes = Math.max(largestWriteBytes, bytes.length());
         if (!stalled) {
             return Future.succeededFuture();
         }

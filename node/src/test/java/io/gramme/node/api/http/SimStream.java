@@ -5,9 +5,9 @@ import io.gramme.common.stream.FrameReader;
 import io.gramme.node.api.http.stream.StreamPort;
 import io.gramme.node.api.http.stream.StreamSession;
 import io.gramme.node.base.runtime.SerialExecutor;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A client stream to a node of a {@link SimHttpCluster} cluster. The client reads all output immediately. */
@@ -45,17 +45,18 @@ final class SimStream {
 
     private final class Connection implements StreamPort {
         @Override
-        public void send(byte[] bytes, int length) {
-            reader.feed(Arrays.copyOf(bytes, length), length);
+        public void write(byte[] part, Consumer<Boolean> onEnd) {
+            reader.feed(part, part.length);
             for (Frame frame = reader.next(); frame != null; frame = reader.next()) {
                 if (frame instanceof Frame.Response response) {
                     responses.put(response.id(), response);
                 }
             }
+            onEnd.accept(true);
         }
 
         @Override
-        public long unsentBytes() {
+        public long waitedMillis() {
             return 0;
         }
 

@@ -60,14 +60,14 @@ class StreamRouteIT {
     }
 
     @Test
-    void rejectsAPipelinedUpgrade() throws IOException {
+    void acceptsAPipelinedUpgrade() throws IOException {
         try (RawHttp http = new RawHttp(NODES.dataPort())) {
-            // A write waits for its fsync, so it is still in flight when the node decodes the upgrade.
+            // A write waits for its fsync, so it is still in flight when the upgrade arrives.
             String first = "PUT /v1/kv/streams/first HTTP/1.1\r\nHost: h\r\nContent-Length: 1\r\n\r\nv";
             String second = "GET /v1/stream HTTP/1.1\r\nHost: h\r\nConnection: Upgrade\r\nUpgrade: gramme/1\r\n\r\n";
             http.write((first + second).getBytes(StandardCharsets.US_ASCII));
             assertThat(http.read(false).status()).isEqualTo(204);
-            assertThat(http.read(false).status()).isEqualTo(400);
+            assertThat(http.read(true).status()).isEqualTo(101);
         }
     }
 

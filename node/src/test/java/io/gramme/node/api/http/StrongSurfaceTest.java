@@ -229,7 +229,11 @@ class StrongSurfaceTest {
             ExportFormatter format = new ExportFormatter();
             snapshot.read((key, view) -> {
                 if (ExportFormatter.includes(key, view)) {
-                    lines.add(new String(format.line(key, view, snapshot.isDocument(key)), UTF_8).strip());
+                    lines.add(new String(
+                                    format.line(key, view, snapshot.isDocument(key))
+                                            .takeAll(),
+                                    UTF_8)
+                            .strip());
                 }
             });
         }

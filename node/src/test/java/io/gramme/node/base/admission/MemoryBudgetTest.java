@@ -13,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class MemoryBudgetTest {
@@ -123,22 +122,58 @@ class MemoryBudgetTest {
     }
 
     @Test
-    void onlySlowClientsAreEvictedAndOnlyWhileOthersWait() {
-        AtomicLong progress = new AtomicLong();
-        MemoryHold fast = occupy(MemoryPool.UPLOADS, LIMIT / 2);
-        MemoryHold slow = occupy(MemoryPool.UPLOADS, LIMIT / 2);
-        fast.yieldIfSlow(timers, progress::get, () -> events.add("fast evicted"));
-        slow.yieldIfSlow(timers, () -> progress.get() / 10, () -> {
-            events.add("slow evicted");
-            slow.release();
+    void onlyStalledTransfersAreEvictedAndOnlyWhileOthersWait() {
+        Progress slow = new Progress(memory);
+        Progress trickle = new Progress(memory);
+        MemoryHold slowHold = occupy(MemoryPool.UPLOADS, LIMIT / 2);
+        MemoryHold trickleHold = occupy(MemoryPool.UPLOADS, LIMIT / 2);
+        slowHold.yieldIfStalled(timers, slow::isStalled, () -> events.add("slow evicted"));
+        trickleHold.yieldIfStalled(timers, trickle::isStalled, () -> {
+            events.add("trickle evicted");
+            trickleHold.release();
         });
-        run(5_000);
-        progress.set(5_000_000);
+        for (int second = 0; second < 20; second++) {
+            run(1_000);
+            slow.onBytes(2_000, LIMIT / 2);
+            trickle.onBytes(1, LIMIT / 2);
+        }
         assertThat(events).isEmpty();
 
         await("waiter", LIMIT);
         run(1);
-        assertThat(events).containsExactly("slow evicted", "waiter admitted");
+        assertThat(events).containsExactly("trickle evicted", "waiter admitted");
+    }
+
+    @Test
+    void aHoldThatGrowsGoesBeforeThoseThatHaveNothing() {
+        MemoryHold growing = await("growing", LIMIT / 2);
+        MemoryHold others = occupy(MemoryPool.UPLOADS, LIMIT);
+        await("new", LIMIT);
+        growing.await(LIMIT / 2, 2_000, timers, reserved -> events.add("grown"));
+        others.release();
+        run(1);
+
+        assertThat(events).containsExactly("growing admitted", "grown");
+    }
+
+    @Test
+    void aShareIncludesTheRequestThatAsks() {
+        upload("bulk", LIMIT / 2);
+        upload("bulk", LIMIT / 2);
+        upload("quiet", LIMIT / 4);
+
+        assertThat(events).containsExactly("bulk admitted", "quiet admitted");
+    }
+
+    @Test
+    void oneRequestBeyondThePoolsLimitBlocksOnlyItsOwnBucket() {
+        upload("bulk", 2 * LIMIT);
+        upload("bulk", LIMIT / 20);
+        for (int i = 0; i < 5; i++) {
+            upload("quiet", LIMIT / 20);
+        }
+
+        assertThat(events).containsExactly("bulk admitted", "quiet admitted", "quiet admitted", "quiet admitted");
     }
 
     private MemoryHold upload(String bucket, long bytes) {
@@ -154,7 +189,7 @@ class MemoryBudgetTest {
         for (int i = 0; i < 400; i++) {
             holds.add(upload("noisy", LIMIT / 100));
         }
-        assertThat(memory.usedBytes(MemoryPool.UPLOADS)).isBetween(LIMIT * 79 / 100, LIMIT * 82 / 100);
+        assertThat(memory.usedBytes(MemoryPool.UPLOADS)).isBetween(LIMIT * 78 / 100, LIMIT * 80 / 100);
         assertThat(events).contains("noisy refused");
         events.clear();
 

@@ -121,12 +121,11 @@ public final class EventRoutes implements AdminRoutes {
             vertx.cancelTimer(heartbeatTimer);
             vertx.cancelTimer(tokenTimer);
         });
-        response.closeHandler(closed -> {
+        exchange.onDisconnect(() -> {
             vertx.cancelTimer(heartbeatTimer);
             vertx.cancelTimer(tokenTimer);
             events.unfollow(subscriber);
         });
-        response.exceptionHandler(failure -> events.unfollow(subscriber));
         response.setWriteQueueMaxSize(MAX_BACKLOG_BYTES);
         response.setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, EVENT_STREAM_TYPE);
         response.putHeader(HttpHeaders.CACHE_CONTROL, "no-store");

@@ -6,6 +6,8 @@ import io.gramme.node.api.http.exchange.Call;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.ResponseBody;
+import io.gramme.node.base.admission.BucketShare;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminReply;
 import io.gramme.node.cluster.transport.AdminMessage.ForwardedAdminRequest;
 import io.gramme.node.cluster.transport.WireLimits;
@@ -14,6 +16,7 @@ import io.vertx.core.http.HttpMethod;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -151,14 +154,17 @@ public final class ForwardedCall implements Call {
     }
 
     @Override
-    public void respond(int status, byte @Nullable [] content) {
-        if (content != null && content.length > WireLimits.MAX_PORTABLE_BODY_BYTES) {
+    public void respond(int status, @Nullable ResponseBody content, Supplier<BucketShare> share) {
+        reply(status, content == null ? new byte[0] : content.takeAll());
+    }
+
+    private void reply(int status, byte[] content) {
+        if (content.length > WireLimits.MAX_PORTABLE_BODY_BYTES) {
             onInternalError(new IllegalStateException("response too large: " + content.length + " bytes"));
             return;
         }
         responded = true;
-        byte[] bytes = content == null ? new byte[0] : content;
-        onReply.accept(new ForwardedAdminReply(new ForwardedResponseHead(status, responseHeaders).encode(), bytes));
+        onReply.accept(new ForwardedAdminReply(new ForwardedResponseHead(status, responseHeaders).encode(), content));
     }
 
     @Override
@@ -171,7 +177,7 @@ public final class ForwardedCall implements Call {
                     "internal-error",
                     "this is a bug in Gramme; search the node's log for request " + id);
             setHeader(io.vertx.core.http.HttpHeaders.CONTENT_TYPE, Headers.PROBLEM_JSON);
-            respond(INTERNAL_ERROR, Json.bytes(problem.document("admin", path(), id)));
+            reply(INTERNAL_ERROR, Json.bytes(problem.document("admin", path(), id)));
         }
     }
 }

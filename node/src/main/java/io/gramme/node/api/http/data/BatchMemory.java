@@ -1,5 +1,6 @@
 package io.gramme.node.api.http.data;
 
+import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.admission.MemoryHold;
@@ -16,8 +17,6 @@ final class BatchMemory {
     private static final long MAX_RESULT_BYTES = 32L << 20;
 
     private static final long MIB = 1L << 20;
-    /** A large value also counts for the two copies that rendering the response makes. */
-    private static final int COPIES = 3;
 
     private static final Problem TOO_LARGE = Problem.of(
             413,
@@ -25,15 +24,13 @@ final class BatchMemory {
             "the earlier results of this batch already exceed 32 MiB; read this key in another batch");
 
     private final MemoryBudget memory;
-    private final String requestId;
     private final MemoryHold hold;
     private long resultBytes;
     private boolean wasRefused;
 
-    BatchMemory(MemoryBudget memory, String requestId) {
+    BatchMemory(MemoryBudget memory, HttpExchange exchange) {
         this.memory = memory;
-        this.requestId = requestId;
-        this.hold = memory.holdResults(requestId);
+        this.hold = memory.holdResults(exchange.requestId()).within(exchange.share());
     }
 
     /** Returns {@code null} if another get may start. A refused read may still fetch its value, so one is enough. */
@@ -42,7 +39,7 @@ final class BatchMemory {
         if (resultBytes > MAX_RESULT_BYTES) {
             return TOO_LARGE;
         }
-        return (wasRefused || resultBytes > MIB) && !memory.hasRoomFor(requestId) ? memoryFull() : null;
+        return (wasRefused || resultBytes > MIB) && !hold.hasRoom() ? memoryFull() : null;
     }
 
     /** Counts the result of an operation, or returns the problem that must replace it. */
@@ -56,11 +53,12 @@ final class BatchMemory {
         boolean isLarge = bytes > MemoryBudget.SMALL_BYTES;
         if (bytes > MIB && resultBytes > MAX_RESULT_BYTES) {
             return TOO_LARGE;
-        } else if (isLarge && resultBytes > MIB && !memory.hasRoomFor(requestId)) {
+        } else if (isLarge && resultBytes > MIB && !hold.hasRoom()) {
             return memoryFull();
         }
         resultBytes += bytes;
-        hold.add(isLarge ? COPIES * bytes : bytes);
+        // The response replaces the values, and Base64 adds a third.
+        hold.add(bytes / 3 * 4);
         return null;
     }
 

@@ -1,7 +1,7 @@
 package io.gramme.node.api.http.data;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
@@ -35,6 +35,7 @@ import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpHeaders;
+import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -130,7 +131,7 @@ public final class BatchRoutes {
         private final List<JsonNode> operations;
         private final String responseType;
         private final BatchOperation.BatchContext batchContext;
-        private final ObjectNode[] results;
+        private final @Nullable ObjectNode[] results;
         private final RequestTimeline[] phases;
         private final Set<Key> keysInFlight = new HashSet<>();
         private final long deadlineNanos;
@@ -152,7 +153,7 @@ public final class BatchRoutes {
                     services.clock().wallMillis(),
                     exchange.header(Headers.REPEAT),
                     exchange.copyRisk());
-            this.memory = new BatchMemory(services.memory(), exchange.requestId());
+            this.memory = new BatchMemory(services.memory(), exchange);
             this.results = new ObjectNode[operations.size()];
             this.phases = new RequestTimeline[operations.size()];
             this.deadlineNanos = services.clock().monotonicNanos() + budgetMillis * 1_000_000L;
@@ -444,23 +445,21 @@ public final class BatchRoutes {
 
         private void respond() {
             exchange.suggestSince(highestVersion);
-            if (responseType.equals(JsonLines.TYPE)) {
-                exchange.setHeader(HttpHeaders.CONTENT_TYPE, JsonLines.TYPE);
-                exchange.send(200, Json.writeSequence(out -> {
-                    for (ObjectNode result : results) {
-                        out.writeTree(result);
-                        out.writeRaw('\n');
-                    }
-                }));
-                return;
+            exchange.setHeader(HttpHeaders.CONTENT_TYPE, responseType);
+            exchange.sendParts(200, Json.writeSequence(this::writeResults));
+        }
+
+        /** Drops each result once it is written, so that the values and their text are not all held at once. */
+        private void writeResults(JsonGenerator out) throws IOException {
+            boolean isJsonLines = responseType.equals(JsonLines.TYPE);
+            out.writeRaw(isJsonLines ? "" : "{\"results\":[");
+            for (int index = 0; index < results.length; index++) {
+                out.writeRaw(isJsonLines || index == 0 ? "" : ",");
+                out.writeTree(results[index]);
+                out.writeRaw(isJsonLines ? "\n" : "");
+                results[index] = null;
             }
-            ArrayNode array = Json.array();
-            for (ObjectNode result : results) {
-                array.add(result);
-            }
-            ObjectNode json = Json.object();
-            json.set("results", array);
-            exchange.json(200, json);
+            out.writeRaw(isJsonLines ? "" : "]}");
         }
     }
 }

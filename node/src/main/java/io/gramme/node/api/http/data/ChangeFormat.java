@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.JsonLines;
+import io.gramme.node.api.http.exchange.ResponseBody;
 import io.gramme.node.api.http.exchange.ValueEncoding;
 import io.gramme.node.replication.coordinator.Leases;
 import io.gramme.node.replication.feed.Change;
@@ -72,7 +73,7 @@ public final class ChangeFormat {
      *
      * @param elapsedMillis the time since the request, from which a consumer computes how long the page was in transit
      */
-    public byte[] formatPage(FeedPage page, long elapsedMillis) {
+    public ResponseBody formatPage(FeedPage page, long elapsedMillis) {
         return Json.writeSequence(out -> {
             for (Change change : page.changes()) {
                 if (scope instanceof OfCluster cluster) {
@@ -89,7 +90,7 @@ public final class ChangeFormat {
         });
     }
 
-    byte[] formatError(JsonNode problem) {
+    ResponseBody formatError(JsonNode problem) {
         return Json.writeSequence(out -> {
             beginEvent(out, "error");
             out.writeFieldName("problem");

@@ -5,6 +5,7 @@ import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.JsonLines;
 import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.ResponseBody;
 import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -19,7 +20,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams one change feed to its consumer, with one write per page. The response begins with the first page, so a
+ * Streams one change feed to its consumer. The response begins with the first page, so a
  * failure before it is an ordinary problem response. Confined to the connection's event loop.
  *
  * <p>The feed pauses while the consumer is slow to read, or while its access token is over its byte rate limit. Nothing
@@ -41,7 +42,6 @@ final class ChangeResponse implements FeedSink {
     private Timers.@Nullable Timer timer;
     private int heartbeatMillis;
     private long openedMillis;
-    private long unsentBytes;
     private long lastWriteMillis;
     private @Nullable RatePause ratePause;
     private boolean full;
@@ -112,8 +112,8 @@ final class ChangeResponse implements FeedSink {
     }
 
     private void send(FeedPage page) {
-        byte[] bytes = format.formatPage(page, services.clock().monotonicMillis() - openedMillis);
-        exchange.caller().charge(bytes.length);
+        ResponseBody bytes = format.formatPage(page, services.clock().monotonicMillis() - openedMillis);
+        exchange.caller().charge(bytes.length());
         write(bytes);
         if (!follow && page.caughtUp()) {
             end();
@@ -145,7 +145,7 @@ final class ChangeResponse implements FeedSink {
         if (pause == null) {
             return;
         }
-        if (unsentBytes == 0 && nowMillis + CHECK_INTERVAL_MILLIS > lastWriteMillis + heartbeatMillis) {
+        if (unsentBytes() == 0 && nowMillis + CHECK_INTERVAL_MILLIS > lastWriteMillis + heartbeatMillis) {
             write(format.formatPage(pause.heartbeat(nowMillis), nowMillis - openedMillis));
         }
         if (nowMillis >= pause.untilMillis()) {
@@ -164,18 +164,13 @@ final class ChangeResponse implements FeedSink {
         return !stopped;
     }
 
-    private void write(byte[] bytes) {
-        int length = bytes.length;
-        unsentBytes += length;
+    private void write(ResponseBody bytes) {
         lastWriteMillis = services.clock().monotonicMillis();
-        lines().write(bytes).onComplete(written -> {
-            unsentBytes -= length;
-            if (written.failed()) {
-                abort();
-            } else {
-                updateFull();
-            }
-        });
+        lines().write(bytes, this::updateFull);
+    }
+
+    private long unsentBytes() {
+        return lines == null ? 0 : lines.unsentBytes();
     }
 
     private JsonLines lines() {
@@ -193,8 +188,8 @@ final class ChangeResponse implements FeedSink {
     private void updateFull() {
         boolean wasFull = full;
         full = ratePause != null
-                || unsentBytes >= MAX_UNSENT_BYTES
-                || (unsentBytes > 0 && services.memory().isTight(MemoryPool.READS));
+                || unsentBytes() >= MAX_UNSENT_BYTES
+                || (unsentBytes() > 0 && services.memory().isTight(MemoryPool.READS));
         if (wasFull && !full && !stopped) {
             Objects.requireNonNull(feed).resume();
         }

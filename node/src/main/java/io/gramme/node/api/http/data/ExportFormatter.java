@@ -3,9 +3,11 @@ package io.gramme.node.api.http.data;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.JsonLines;
+import io.gramme.node.api.http.exchange.ResponseBody;
 import io.gramme.node.replication.coordinator.Leases;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.ring.Key;
+import java.util.List;
 
 /**
  * Formats keys for an export, one per line: the siblings document without the fields that are meaningful only in the
@@ -24,7 +26,7 @@ public final class ExportFormatter {
      *
      * @param isDocument whether an import may exceed a document's limits, and expects a merge bucket
      */
-    public byte[] line(Key key, LiveView view, boolean isDocument) {
+    public ResponseBody line(Key key, LiveView view, boolean isDocument) {
         ObjectNode document = Json.object();
         Json.putBytes(document, "bucket", key.bucket());
         Json.putKey(document, key);
@@ -38,6 +40,6 @@ public final class ExportFormatter {
         if (isDocument) {
             document.put("document", true);
         }
-        return JsonLines.line(document).getBytes();
+        return JsonLines.lines(List.of(document));
     }
 }

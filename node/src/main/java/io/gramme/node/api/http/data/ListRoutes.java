@@ -12,6 +12,7 @@ import io.gramme.node.api.http.exchange.PercentEncoding;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.api.http.exchange.RepeatHeader;
+import io.gramme.node.api.http.exchange.ResponseBody;
 import io.gramme.node.api.http.exchange.ValueEncoding;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.requests.RequestTimeline;
@@ -29,6 +30,7 @@ import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.LiveView;
 import io.vertx.core.http.HttpHeaders;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -242,38 +244,46 @@ final class ListRoutes {
         }
 
         private void onPage(ListPosition from, ListResult result) {
-            JsonLines output = lines;
             if (result instanceof RequestFailure failure) {
                 exchange.setEpoch(failure.epoch());
-                if (output == null) {
+                if (lines == null) {
                     exchange.problem(Problem.of(failure));
                 } else {
                     ObjectNode lastLine = lastLine(from);
                     lastLine.set(
                             "problem", Problem.of(failure).document("list", exchange.path(), exchange.requestId()));
-                    finish(output, lastLine);
+                    finish(lastLine);
                 }
                 return;
             }
             Page page = (Page) result;
-            if (output == null) {
+            if (lines == null) {
                 exchange.setEpoch(page.epoch());
                 exchange.setHeader("Trailer", COVERAGE);
-                output = new JsonLines(exchange);
-                lines = output;
+                lines = new JsonLines(exchange);
             }
-            for (ListedKey listed : page.keys()) {
-                output.write(document(listed, exchange.encoding()));
-            }
+            List<ObjectNode> documents = page.keys().stream()
+                    .map(listed -> document(listed, exchange.encoding()))
+                    .toList();
             keysSent += page.keys().size();
             unreadPartitions += page.omissions();
             ListPosition next = page.next();
             boolean limitReached = limit != null && keysSent >= limit;
             if (next == null || limitReached) {
-                finish(output, lastLine(next));
+                write(documents, () -> finish(lastLine(next)));
             } else {
-                output.whenDrained(() -> requestPage(next));
+                write(documents, () -> requestPage(next));
             }
+        }
+
+        private JsonLines output() {
+            return Objects.requireNonNull(lines);
+        }
+
+        private void write(List<ObjectNode> documents, Runnable onSent) {
+            ResponseBody body = JsonLines.lines(documents);
+            exchange.caller().charge(body.length());
+            output().write(body, onSent);
         }
 
         /** Builds the last line, which marks the list as complete or holds a cursor to continue from. */
@@ -288,10 +298,9 @@ final class ListRoutes {
             return json;
         }
 
-        private void finish(JsonLines output, ObjectNode lastLine) {
+        private void finish(ObjectNode lastLine) {
             String coverage = unreadPartitions == 0 && !lastLine.has("problem") ? "full" : "partial";
-            output.write(lastLine.put("coverage", coverage));
-            output.end(COVERAGE, coverage);
+            write(List.of(lastLine.put("coverage", coverage)), () -> output().end(COVERAGE, coverage));
         }
     }
 }

@@ -7,6 +7,7 @@ import io.gramme.node.api.http.exchange.HttpDate;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.HttpText;
 import io.gramme.node.api.http.exchange.Json;
+import io.gramme.node.api.http.exchange.ResponseBody;
 import io.gramme.node.api.http.exchange.ValueEncoding;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.AchievedRegions;
@@ -16,6 +17,7 @@ import io.gramme.node.store.causality.EncodedContexts;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.SiblingTag;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Key;
 import io.vertx.core.http.HttpHeaders;
 import java.io.IOException;
@@ -118,7 +120,8 @@ public final class ValueResponses {
                 exchange.setHeaderIfValid("Gramme-Meta-" + name, value);
             }
         });
-        exchange.send(200, content.value().toByteArray());
+        ValueBytes value = content.value();
+        exchange.sendParts(200, ResponseBody.of(value.array(), value.offset(), value.length()));
     }
 
     private static String formatTime(long millis) {

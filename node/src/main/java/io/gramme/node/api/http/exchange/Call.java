@@ -1,8 +1,10 @@
 package io.gramme.node.api.http.exchange;
 
+import io.gramme.node.base.admission.BucketShare;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,18 +55,16 @@ public interface Call {
         return false;
     }
 
-    /** How long this node had left the request in its socket before it was dispatched. */
+    /** How long the latest bytes of the request had waited in this node before they were passed on. */
     default long waitedMillis() {
         return 0;
     }
 
-    /** Stops or resumes reading the connection. Some chunks of the body may still arrive. */
+    /** Holds back the rest of the body, or lets it arrive again. */
     default void setReading(boolean enabled) {}
 
-    /** The time since which the request may have waited behind others on its connection. */
-    default long queuedSinceNanos(long dispatchedNanos) {
-        return dispatchedNanos;
-    }
+    /** Sets the task for when the client has closed its sending side. It may still read the response. */
+    default void onInputEnd(Runnable task) {}
 
     /** Whether a body follows, which is lost unless the current task begins to read it. */
     default boolean isBodyPending() {
@@ -101,13 +101,9 @@ public interface Call {
      * Sends the response with the headers set so far.
      *
      * @param body the body, which the call now owns, or {@code null} for none
+     * @param share supplies the share in which an unsent body counts
      */
-    void respond(int status, byte @Nullable [] body);
-
-    /** Like {@link #respond}, for a large body. */
-    default void respondInParts(int status, ResponseBody body) {
-        respond(status, body.join());
-    }
+    void respond(int status, @Nullable ResponseBody body, Supplier<BucketShare> share);
 
     /** Responds with an internal error after a handler has thrown, which is a bug. */
     void onInternalError(RuntimeException fault);

@@ -27,7 +27,7 @@ final class EventSourceErrors {
      * Converts a temporary failure or an outdated cursor to an {@code error} event, if an {@code EventSource} sent the
      * request. Changes the response's status and headers, which must be complete, and returns the body to send.
      */
-    static byte[] convert(HttpServerRequest request, byte[] body) {
+    static ResponseBody convert(HttpServerRequest request, ResponseBody body) {
         HttpServerResponse response = request.response();
         int status = response.getStatusCode();
         if (!(status == GONE || status == 429 || status == 503 || status == 504)
@@ -41,9 +41,10 @@ final class EventSourceErrors {
         response.setStatusCode(200)
                 .putHeader(HttpHeaders.CONTENT_TYPE, EVENT_STREAM)
                 .putHeader(HttpHeaders.CACHE_CONTROL, "no-store");
-        return ("retry: " + retrySeconds + "000\nid: " + id + "\nevent: error\ndata: {\"type\":\"error\",\"problem\":"
-                        + new String(body, StandardCharsets.UTF_8) + "}\n\n")
-                .getBytes(StandardCharsets.UTF_8);
+        String event =
+                "retry: " + retrySeconds + "000\nid: " + id + "\nevent: error\ndata: {\"type\":\"error\",\"problem\":"
+                        + new String(body.takeAll(), StandardCharsets.UTF_8) + "}\n\n";
+        return ResponseBody.of(event.getBytes(StandardCharsets.UTF_8));
     }
 
     private static boolean isFromEventSource(HttpServerRequest request) {

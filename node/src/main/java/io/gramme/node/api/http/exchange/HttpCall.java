@@ -1,8 +1,8 @@
 package io.gramme.node.api.http.exchange;
 
-import io.netty.buffer.ByteBuf;
+import io.gramme.node.base.admission.BucketShare;
 import io.netty.buffer.Unpooled;
-import io.vertx.core.Future;
+import io.netty.channel.Channel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -13,7 +13,11 @@ import io.vertx.core.http.impl.HttpServerConnection;
 import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.net.SocketAddress;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +30,6 @@ import org.slf4j.LoggerFactory;
  * @param ports count the unsent response, or {@code null} for a small response from a node that is starting
  */
 public record HttpCall(HttpServerRequest request, RequestGate.@Nullable Ports ports) implements Call {
-    /** Set by the node on a pipelined request: the monotonic time at which it arrived. */
-    public static final CharSequence QUEUED_SINCE = HttpHeaders.createOptimized("Gramme-Queued-Since");
-
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
 
     /** How long an oversized body is still read after the response has been sent. */
@@ -105,18 +106,43 @@ public record HttpCall(HttpServerRequest request, RequestGate.@Nullable Ports po
                 : length == null ? 0 : Long.parseLong(length);
     }
 
-    /** Pausing the request instead would make Vert.x buffer further chunks. */
+    /** Returns {@code null} in the simulator. */
+    private @Nullable Channel channel() {
+        return request.connection() instanceof HttpServerConnection connection
+                ? connection.channelHandlerContext().channel()
+                : null;
+    }
+
     @Override
     public void setReading(boolean enabled) {
-        if (request.connection() instanceof HttpServerConnection connection) {
-            connection.channelHandlerContext().channel().config().setAutoRead(enabled);
+        Channel channel = channel();
+        if (channel != null) {
+            ConnectionInput.of(channel).setPaused(!enabled);
         }
     }
 
     @Override
-    public long queuedSinceNanos(long dispatchedNanos) {
-        String since = request.getHeader(QUEUED_SINCE);
-        return since == null ? dispatchedNanos : Long.parseLong(since);
+    public long waitedMillis() {
+        Channel channel = channel();
+        return channel == null ? 0 : ConnectionInput.of(channel).waitedMillis();
+    }
+
+    @Override
+    public void onInputEnd(Runnable task) {
+        Channel channel = channel();
+        if (channel != null) {
+            ConnectionInput.of(channel).onEnd(task);
+        }
+    }
+
+    /** Closes the connection without waiting for unsent parts. */
+    void close() {
+        Channel channel = channel();
+        if (channel == null) {
+            request.connection().close();
+        } else {
+            ClientSockets.close(channel);
+        }
     }
 
     @Override
@@ -162,26 +188,53 @@ public record HttpCall(HttpServerRequest request, RequestGate.@Nullable Ports po
     }
 
     @Override
-    public void respond(int status, byte @Nullable [] body) {
+    public void respond(int status, @Nullable ResponseBody body, Supplier<BucketShare> share) {
         response().setStatusCode(status);
-        if (body == null) {
+        ResponseBody sent = body == null ? null : EventSourceErrors.convert(request, body);
+        if (sent == null || sent.length() == 0) {
             response().end();
+        } else if (ports == null) {
+            response().end(Buffer.buffer(sent.takeAll()));
         } else {
-            end(Unpooled.wrappedBuffer(EventSourceErrors.convert(request, body)));
+            if (sent.length() > ResponseBody.PART_BYTES) {
+                response().putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(sent.length()));
+            }
+            output(() -> sent.length() == 0).add(sent, share, () -> {});
         }
     }
 
-    @Override
-    public void respondInParts(int status, ResponseBody body) {
-        response().setStatusCode(status);
-        end(Unpooled.wrappedBuffer(body.parts().toArray(byte[][]::new)));
+    /** @param isLastPart whether the part that is being written ends the response */
+    Output output(BooleanSupplier isLastPart) {
+        return new Output(new ResponseSocket(this, isLastPart), Objects.requireNonNull(ports));
     }
 
-    private void end(ByteBuf body) {
-        int bytes = body.readableBytes();
-        Future<Void> write = response().end(BufferInternal.buffer(body));
-        if (!write.isComplete()) {
-            new UnsentOutput(this).count(write, bytes);
+    private record ResponseSocket(HttpCall call, BooleanSupplier isLastPart) implements Output.Socket {
+        @Override
+        public void write(byte[] part, Consumer<Boolean> onEnd) {
+            HttpServerResponse response = call.response();
+            if (call.isFinished()) {
+                onEnd.accept(false);
+                return;
+            }
+            Buffer bytes = BufferInternal.buffer(Unpooled.wrappedBuffer(part));
+            (isLastPart.getAsBoolean() ? response.end(bytes) : response.write(bytes)).onComplete(write -> {
+                Channel channel = write.failed() ? call.channel() : null;
+                if (channel != null) {
+                    ConnectionInput.of(channel).checkMemory(write.cause());
+                }
+                onEnd.accept(write.succeeded());
+            });
+        }
+
+        @Override
+        public long idleMillis() {
+            Channel channel = call.channel();
+            return channel == null ? Long.MAX_VALUE : ClientSockets.idleMillis(channel);
+        }
+
+        @Override
+        public void close() {
+            call.close();
         }
     }
 
@@ -205,9 +258,9 @@ public record HttpCall(HttpServerRequest request, RequestGate.@Nullable Ports po
                 .putHeader(Headers.REQUEST_ID, requestId)
                 .putHeader(HttpHeaders.CONTENT_TYPE, Headers.PROBLEM_JSON)
                 .putHeader(HttpHeaders.CONNECTION, "close");
-        byte[] body = EventSourceErrors.convert(request, Json.bytes(reported.document("request", "", requestId)));
+        ResponseBody body = EventSourceErrors.convert(request, Json.body(reported.document("request", "", requestId)));
         request.response()
-                .end(Buffer.buffer(body))
+                .end(Buffer.buffer(body.takeAll()))
                 .onComplete(done -> request.connection().close());
     }
 

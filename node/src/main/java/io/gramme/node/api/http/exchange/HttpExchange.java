@@ -1,6 +1,7 @@
 package io.gramme.node.api.http.exchange;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.base.admission.BucketShare;
 import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.background.Task;
 import io.gramme.node.base.metrics.HttpMetrics;
@@ -160,12 +161,18 @@ public final class HttpExchange {
         return responded;
     }
 
-    /** Registers the task to run if the client disconnects before the response is complete. It may run twice. */
+    /**
+     * Registers the task of a waiting route for when the client disconnects before the response is complete. It may run
+     * twice. A client that has closed only its sending side looks the same, so it is disconnected too.
+     */
     public void onDisconnect(Runnable task) {
         call.onDisconnect(() -> {
             abandon();
             task.run();
         });
+        if (call instanceof HttpCall http) {
+            http.onInputEnd(http::close);
+        }
     }
 
     /** Returns the underlying HTTP request, for features that only HTTP supports; see {@link #canStream}. */
@@ -212,9 +219,8 @@ public final class HttpExchange {
         return clock.monotonicMillis();
     }
 
-    /** When this node began to read the request. */
-    long firstReadNanos() {
-        return call.queuedSinceNanos(startNanos);
+    long startNanos() {
+        return startNanos;
     }
 
     Call call() {
@@ -357,9 +363,13 @@ public final class HttpExchange {
         send(problem.status(), Json.body(reported.document(operation(), path(), requestId)), problem);
     }
 
-    /** @param body the body, which must not be modified afterwards, or {@code null} for none */
+    /** @param body the body, or {@code null} for none */
     public void send(int status, byte @Nullable [] body) {
         send(status, body == null ? null : ResponseBody.of(body), null);
+    }
+
+    public void sendParts(int status, ResponseBody body) {
+        send(status, body, null);
     }
 
     private void send(int status, @Nullable ResponseBody body, @Nullable Problem problem) {
@@ -382,16 +392,23 @@ public final class HttpExchange {
             if (status != 204 && status != 304) {
                 call.setHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(body == null ? 0 : body.length()));
             }
-            call.respond(status, null);
+            call.respond(status, null, this::share);
         } else {
             caller.charge(body.length());
             timing.countBytes(body.length());
-            body.sendTo(call, status);
+            call.respond(status, body, this::share);
         }
         long nowNanos = clock.monotonicNanos();
         metrics.responded(route, methodName(), status, nowNanos - startNanos);
         timing.recordIfSlow(this, status, nowNanos);
         timing.endSpan(this, status, problem);
+    }
+
+    /** The share in which the request's body and its unsent response count. */
+    public BucketShare share() {
+        return ticket == null
+                ? BucketShare.ofCaller(callerName())
+                : ticket.ports().shareOf(path(), callerName());
     }
 
     private void releaseMemory() {

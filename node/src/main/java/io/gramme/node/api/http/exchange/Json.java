@@ -6,7 +6,6 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializable;
@@ -98,13 +97,7 @@ public final class Json {
     }
 
     static ResponseBody body(JsonNode node) {
-        ResponseBody body = new ResponseBody();
-        try {
-            MAPPER.writeValue(body, node);
-        } catch (IOException e) {
-            throw new IllegalStateException("a JSON tree is always serializable", e);
-        }
-        return body;
+        return writeSequence(out -> out.writeTree(node));
     }
 
     /** Returns a streaming parser whose offsets count characters. */
@@ -207,15 +200,15 @@ public final class Json {
     }
 
     /** Serializes any number of documents. The writer puts its own separators between them. */
-    public static byte[] writeSequence(Writer writer) {
-        ByteArrayBuilder bytes = new ByteArrayBuilder();
+    public static ResponseBody writeSequence(Writer writer) {
+        ResponseBody bytes = new ResponseBody();
         try (JsonGenerator out = MAPPER.createGenerator(bytes)) {
             out.setRootValueSeparator(null);
             writer.write(out);
         } catch (IOException e) {
             throw new IllegalStateException("writing JSON to memory cannot fail", e);
         }
-        return bytes.toByteArray();
+        return bytes;
     }
 
     /** Like {@link #putKey}. */

@@ -1,13 +1,9 @@
 package io.gramme.node.api.http.exchange;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.netty.buffer.Unpooled;
-import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.internal.buffer.BufferInternal;
 
 /** A streamed response with one JSON document per line, paced by the client's reads. */
 public final class JsonLines {
@@ -15,7 +11,7 @@ public final class JsonLines {
 
     private final HttpExchange exchange;
     private final HttpServerResponse response;
-    private final UnsentOutput unsent;
+    private final Output output;
     /** HTTP/1.0 has no chunked encoding, so closing the connection ends the response, even with keep-alive. */
     private final boolean endsWithConnection;
 
@@ -26,7 +22,7 @@ public final class JsonLines {
     /** @param type the content type, for a caller that frames the lines itself */
     public JsonLines(HttpExchange exchange, String type) {
         this.exchange = exchange;
-        this.unsent = new UnsentOutput(exchange.httpCall());
+        this.output = exchange.httpCall().output(() -> false);
         this.response = exchange.stream(200);
         response.putHeader(HttpHeaders.CONTENT_TYPE, type);
         endsWithConnection = exchange.request().version() == HttpVersion.HTTP_1_0;
@@ -36,41 +32,29 @@ public final class JsonLines {
         response.setChunked(true);
     }
 
-    public static Buffer line(JsonNode document) {
-        return Buffer.buffer(Json.bytes(document)).appendString("\n");
-    }
-
-    public void write(JsonNode document) {
-        if (!exchange.isFinished()) {
-            Buffer line = line(document);
-            exchange.caller().charge(line.length());
-            unsent.count(response.write(line), line.length());
-        }
+    /** Renders documents, each with its line terminator. */
+    public static ResponseBody lines(Iterable<? extends JsonNode> documents) {
+        return Json.writeSequence(out -> {
+            for (JsonNode document : documents) {
+                out.writeTree(document);
+                out.writeRaw('\n');
+            }
+        });
     }
 
     /**
-     * Sends complete lines in one write, without charging them to the rate limit. The future completes when the
-     * operating system has accepted all of them.
+     * Sends complete lines, without charging them to the rate limit.
      *
-     * @param lines must not be modified afterwards
+     * @param onSent runs when the socket has taken them; never if the client has gone
      */
-    public Future<Void> write(byte[] lines) {
-        return unsent.count(response.write(BufferInternal.buffer(Unpooled.wrappedBuffer(lines))), lines.length);
+    public void write(ResponseBody lines, Runnable onSent) {
+        if (!exchange.isFinished()) {
+            output.add(lines, exchange::share, onSent);
+        }
     }
 
-    /** Runs a task once the client has consumed the output so far. It never runs if the client has gone. */
-    public void whenDrained(Runnable task) {
-        if (exchange.isFinished()) {
-            return;
-        }
-        if (response.writeQueueFull()) {
-            response.drainHandler(drained -> {
-                response.drainHandler(null);
-                task.run();
-            });
-        } else {
-            task.run();
-        }
+    public long unsentBytes() {
+        return output.unsentBytes();
     }
 
     public void end(CharSequence trailer, String value) {
@@ -78,10 +62,13 @@ public final class JsonLines {
         end();
     }
 
+    /** Ends the response after the lines written so far. */
     public void end() {
-        exchange.endStream();
-        if (endsWithConnection) {
-            exchange.request().connection().close();
-        }
+        output.add(new ResponseBody(), exchange::share, () -> {
+            exchange.endStream();
+            if (endsWithConnection) {
+                exchange.request().connection().close();
+            }
+        });
     }
 }

@@ -55,9 +55,8 @@ public record Problem(
     }
 
     /** Returns the refusal of a request whose body arrived too slowly while the memory was short. */
-    public static Problem slowUpload() {
-        return of(
-                503, "overloaded", "the request body arrived too slowly, and other requests needed its memory; retry");
+    public static Problem stalledUpload() {
+        return of(503, "overloaded", "the request body stopped arriving, and other requests needed its memory; retry");
     }
 
     /** Returns the refusal of a change whose deadline has passed. */

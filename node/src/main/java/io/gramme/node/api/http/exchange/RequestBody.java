@@ -2,6 +2,7 @@ package io.gramme.node.api.http.exchange;
 
 import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.admission.MemoryHold;
+import io.gramme.node.base.admission.Progress;
 import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.vertx.core.buffer.Buffer;
@@ -9,19 +10,19 @@ import io.vertx.core.http.HttpHeaders;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Buffers the body of one request up to a limit; see {@link HttpExchange#readBody}. Its memory is reserved first, and
- * the connection is not read until then. Confined to the connection's event loop.
+ * Buffers the body of one request up to a limit; see {@link HttpExchange#readBody}. Confined to the connection's event
+ * loop.
+ *
+ * <p>A body of known length is held back until its memory is reserved, and never waits again: an upload that waited
+ * halfway would miss its deadline, and all could wait for each other. A body of unknown length reserves twice what has
+ * arrived whenever it has outgrown its memory.
  */
 final class RequestBody implements Call.BodyReader {
     private static final int TOO_LARGE = 413;
     private static final byte[] EMPTY = {};
-
-    /** A body of unknown length waits for these two amounts in turn, and then grows only while there is room. */
-    private static final int FIRST_BYTES = 16 << 10;
-
-    private static final int SECOND_BYTES = 1 << 20;
 
     private final HttpExchange exchange;
     private final Call call;
@@ -29,12 +30,16 @@ final class RequestBody implements Call.BodyReader {
     private final int maxBytes;
     private final UnaryOperator<String> tooLargeMessage;
     private final Consumer<byte[]> onBody;
-    private MemoryHold memory = MemoryHold.untracked();
+    private final MemoryHold memory;
+    private @Nullable Progress progress;
     private byte[] buffered = EMPTY;
     private long declaredBytes;
     private long reservedBytes;
     private long length;
-    private long waitedMillis;
+    private long memoryWaitMillis;
+    /** The earliest time at which the end of the body can have arrived. */
+    private long arrivalMillis;
+
     private boolean paused;
     private boolean complete;
     private boolean delivered;
@@ -52,6 +57,7 @@ final class RequestBody implements Call.BodyReader {
         this.maxBytes = maxBytes;
         this.tooLargeMessage = tooLargeMessage;
         this.onBody = onBody;
+        this.memory = ticket.ports().memory().hold(MemoryPool.UPLOADS, exchange.requestId());
     }
 
     void read() {
@@ -63,7 +69,10 @@ final class RequestBody implements Call.BodyReader {
         } else if (declaredBytes > maxBytes) {
             discarding = true;
         } else {
-            reserve(declaredBytes < 0 ? Math.min(FIRST_BYTES, maxBytes) : declaredBytes);
+            if (declaredBytes < 0 || RequestGate.BODY_COPIES * declaredBytes > MemoryBudget.TINY_BYTES) {
+                memory.within(exchange.share());
+            }
+            reserve(Math.max(0, declaredBytes));
         }
         if (!exchange.isFinished() || !call.expectsContinue()) {
             call.readBody(this);
@@ -71,31 +80,36 @@ final class RequestBody implements Call.BodyReader {
     }
 
     private void reserve(long bytes) {
-        RequestGate.Ports ports = ticket.ports();
-        memory.release();
-        memory = ports.memory().hold(MemoryPool.UPLOADS, exchange.requestId());
-        if (RequestGate.BODY_COPIES * bytes > MemoryBudget.TINY_BYTES) {
-            memory.within(ports.shareOf(exchange.path(), exchange.callerName()));
-        }
+        long addedBytes = RequestGate.arrivingBytes(bytes) - RequestGate.arrivingBytes(reservedBytes);
         reservedBytes = bytes;
         if (call.isBodyReserved()) {
-            memory.add(RequestGate.BODY_COPIES * bytes);
+            memory.add(addedBytes);
             return;
         }
         long startMillis = exchange.nowMillis();
+        memory.stopYielding();
         memory.await(
-                RequestGate.BODY_COPIES * bytes, ticket.maxWaitMillis() - waitedMillis, ports.timers(), reserved -> {
-                    waitedMillis += exchange.nowMillis() - startMillis;
+                addedBytes,
+                ticket.maxWaitMillis() - memoryWaitMillis,
+                ticket.ports().timers(),
+                reserved -> {
+                    memoryWaitMillis += exchange.nowMillis() - startMillis;
                     setPaused(false);
                     if (!reserved) {
                         exchange.problem(Problem.of(RequestFailure.memoryFull()));
                     } else if (complete) {
                         deliver();
                     } else if (call.isBodyPending()) {
-                        memory.yieldIfSlow(ports.timers(), () -> length, () -> exchange.problem(Problem.slowUpload()));
+                        yieldIfStalled();
                     }
                 });
         setPaused(memory.isWaiting());
+    }
+
+    private void yieldIfStalled() {
+        progress = new Progress(ticket.ports().memory());
+        memory.yieldIfStalled(
+                ticket.ports().timers(), progress::isStalled, () -> exchange.problem(Problem.stalledUpload()));
     }
 
     private void setPaused(boolean pause) {
@@ -131,18 +145,18 @@ final class RequestBody implements Call.BodyReader {
         int offset = (int) length;
         length += chunk.length();
         exchange.caller().charge(chunk.length());
+        if (progress != null) {
+            progress.onBytes(chunk.length(), reservedBytes);
+        }
         if (length > maxBytes) {
             release();
-        } else if (!discarding && length > reservedBytes && reservedBytes <= FIRST_BYTES) {
-            reserve(Math.min(maxBytes, SECOND_BYTES));
         } else if (!discarding && length > reservedBytes && !memory.isWaiting()) {
-            long addedBytes = Math.min(maxBytes, 2 * length) - reservedBytes;
-            reservedBytes += ticket.reserveOrRefuse(RequestGate.BODY_COPIES * addedBytes) ? addedBytes : 0;
+            reserve(Math.min(maxBytes, 2 * length));
         }
         if (!discarding) {
             if (length > buffered.length) {
-                boolean isKnown = declaredBytes >= 0 && !memory.isWaiting();
-                buffered = Arrays.copyOf(buffered, (int) (isKnown ? declaredBytes : Math.min(maxBytes, 2 * length)));
+                boolean isReserved = length <= reservedBytes && !memory.isWaiting();
+                buffered = Arrays.copyOf(buffered, (int) (isReserved ? reservedBytes : Math.min(maxBytes, 2 * length)));
             }
             chunk.getBytes(buffered, offset);
         } else if (length > HttpSettings.MAX_DISCARD_BYTES && !exchange.isFinished()) {
@@ -153,6 +167,7 @@ final class RequestBody implements Call.BodyReader {
     @Override
     public void onEnd() {
         complete = true;
+        arrivalMillis = exchange.nowMillis() - call.waitedMillis();
         memory.stopYielding();
         if (length > maxBytes && !exchange.isFinished()) {
             rejectTooLarge(length + " bytes");
@@ -177,7 +192,7 @@ final class RequestBody implements Call.BodyReader {
         exchange.<byte[]>withErrorResponse(bytes -> {
                     exchange.timing().countBytes(bytes.length);
                     exchange.observer().onBody(bytes);
-                    ticket.pass(waitedMillis, true, () -> onBody.accept(bytes));
+                    ticket.pass(exchange.nowMillis() - arrivalMillis, true, () -> onBody.accept(bytes));
                 })
                 .accept(body);
     }

@@ -22,8 +22,8 @@ public final class RequestGate {
     /** How long an administrative change may wait for other nodes, such as the voters. */
     public static final int PEER_WAIT_MILLIS = 15_000;
 
-    /** The memory that is reserved for each byte of a body: itself, and what is parsed or encoded from it. */
-    public static final int BODY_COPIES = 3;
+    /** The memory that is counted for each byte of a complete body: itself, and what is parsed or encoded from it. */
+    static final int BODY_COPIES = 3;
 
     private static final long CLOSE_WAIT_MILLIS = 2;
     private static final Set<String> TIMEOUT = Set.of("timeout");
@@ -64,6 +64,14 @@ public final class RequestGate {
         return ports;
     }
 
+    /**
+     * The memory to reserve for a body while it arrives, which may take long. Its copies exist only while its request
+     * runs, so they are counted then. Those of its first bytes are included, because a small body arrives at once.
+     */
+    public static long arrivingBytes(long bodyBytes) {
+        return Math.max(bodyBytes, BODY_COPIES * Math.min(bodyBytes, MemoryBudget.SMALL_BYTES));
+    }
+
     /** Runs a request's route, or responds with a problem. */
     public void admit(HttpExchange exchange, Kind kind, Consumer<HttpExchange> route) {
         if (!RepeatHeader.isMutating(exchange.method())) {
@@ -90,7 +98,7 @@ public final class RequestGate {
                         kind == Kind.ADMINISTRATIVE && timeoutMillis == null ? PEER_WAIT_MILLIS : 0,
                         startByMillis));
         exchange.setTicket(ticket);
-        ticket.pass(0, !exchange.call().isBodyPending(), () -> route.accept(exchange));
+        ticket.pass(exchange.call().waitedMillis(), !exchange.call().isBodyPending(), () -> route.accept(exchange));
     }
 
     private static long parseTime(String text) {
@@ -107,7 +115,7 @@ public final class RequestGate {
         private final HttpExchange exchange;
         private final Kind kind;
         private final Deadline.@Nullable Limits limits;
-        private final long queuedMillis;
+        private final long firstReadNanos;
         private Deadline deadline = Deadline.NONE;
         private @Nullable RequestBody body;
         private boolean disconnected;
@@ -117,9 +125,7 @@ public final class RequestGate {
             this.exchange = exchange;
             this.kind = kind;
             this.limits = limits;
-            this.queuedMillis = limits == null
-                    ? 0
-                    : exchange.call().waitedMillis() + exchange.nowMillis() - exchange.firstReadNanos() / 1_000_000;
+            this.firstReadNanos = exchange.startNanos() - exchange.call().waitedMillis() * 1_000_000;
         }
 
         Deadline deadline() {
@@ -153,14 +159,15 @@ public final class RequestGate {
          * Starts the deadline and continues, unless the change is late. A change passes before its route runs, and again
          * when its body is complete, because the timeout does not cover the upload.
          *
-         * @param waitedMillis how long this node has left the body in its socket
+         * @param waitedMillis how long the request's latest bytes have waited in this node
          */
         void pass(long waitedMillis, boolean isComplete, Runnable next) {
             if (limits == null) {
                 next.run();
                 return;
             }
-            deadline = ports.pauses.deadline(exchange.firstReadNanos(), limits.after(waitedMillis + queuedMillis));
+            deadline = ports.pauses.deadline(firstReadNanos, limits.after(waitedMillis));
+            exchange.call().onInputEnd(() -> abandonSoon(waitedMillis));
             if (isComplete && ports.pauses.isReadingBacklog()) {
                 // If the client gave up during the stall, the end of its connection follows its request.
                 ports.timers.schedule(
@@ -169,6 +176,19 @@ public final class RequestGate {
                                 .accept(next));
             } else {
                 unlessLate(next);
+            }
+        }
+
+        /**
+         * A client that closes its side has given up, unless it is one of the simple tools that do so right after their
+         * request. The change therefore keeps only the time for which a stall would go unnoticed too.
+         */
+        private void abandonSoon(long waitedMillis) {
+            long remainingMillis = PauseDetector.MIN_STALL_MILLIS - waitedMillis - deadline.elapsedMillis();
+            if (remainingMillis > 0) {
+                ports.timers.schedule(remainingMillis, deadline::abandon);
+            } else {
+                deadline.abandon();
             }
         }
 

@@ -1,71 +1,89 @@
 package io.gramme.node.api.http.exchange;
 
 import java.io.OutputStream;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Objects;
 
 /**
- * A response's body in parts. The JSON of a key's siblings can take an eighth of the heap, and G1 may find no room for
- * such an array even if half of the heap is free.
+ * Bytes for a client, in parts that are freed as {@link Output} sends them. The JSON of a key's siblings can take an
+ * eighth of the heap, and G1 may find no room for such an array even if half of the heap is free. Not thread-safe.
  */
 public final class ResponseBody extends OutputStream {
-    private static final int MAX_JOINED_BYTES = 8 << 20;
+    /** G1 can move arrays of this size, and a connection copies only one of them at a time to direct memory. */
+    public static final int PART_BYTES = 64 << 10;
 
-    /** G1 cannot move an array of half a region or more. */
-    private static final int MAX_PART_BYTES = 64 << 10;
+    private static final byte[] EMPTY = {};
 
-    private final List<byte[]> parts = new ArrayList<>(1);
+    private final ArrayDeque<byte[]> fullParts = new ArrayDeque<>(0);
+    private byte[] lastPart = EMPTY;
+    private int lastPartBytes;
     private int length;
 
-    /** Wraps the array without copying it. */
-    static ResponseBody of(byte[] bytes) {
-        return new ResponseBody().add(bytes);
+    /** Returns a body with a copy of these bytes. */
+    public static ResponseBody of(byte[] bytes, int offset, int count) {
+        ResponseBody body = new ResponseBody();
+        body.write(bytes, offset, count);
+        return body;
     }
 
-    private ResponseBody add(byte[] part) {
-        parts.add(part);
-        length = Math.addExact(length, part.length);
-        return this;
+    public static ResponseBody of(byte[] bytes) {
+        return of(bytes, 0, bytes.length);
     }
 
     @Override
     public void write(byte[] bytes, int offset, int count) {
-        for (int from = offset; from < offset + count; from += MAX_PART_BYTES) {
-            add(Arrays.copyOfRange(bytes, from, Math.min(from + MAX_PART_BYTES, offset + count)));
+        for (int done = 0; done < count; ) {
+            if (lastPartBytes == PART_BYTES) {
+                fullParts.add(lastPart);
+                lastPart = new byte[Math.min(count - done, PART_BYTES)];
+                lastPartBytes = 0;
+            }
+            int added = Math.min(count - done, PART_BYTES - lastPartBytes);
+            if (lastPartBytes + added > lastPart.length) {
+                lastPart = Arrays.copyOf(lastPart, Math.min(PART_BYTES, 2 * lastPartBytes + added));
+            }
+            System.arraycopy(bytes, offset + done, lastPart, lastPartBytes, added);
+            lastPartBytes += added;
+            done += added;
         }
+        length = Math.addExact(length, count);
     }
 
     @Override
     public void write(int value) {
-        add(new byte[] {(byte) value});
+        write(new byte[] {(byte) value}, 0, 1);
     }
 
+    /** The number of bytes that have not been taken. */
     public int length() {
         return length;
     }
 
-    public List<byte[]> parts() {
-        return parts;
-    }
-
-    void sendTo(Call call, int status) {
-        if (parts.size() == 1 || length <= MAX_JOINED_BYTES) {
-            call.respond(status, join());
+    /** Removes and returns the first part, which is empty if the body is. */
+    public byte[] takePart() {
+        byte[] part;
+        if (fullParts.isEmpty()) {
+            part = lastPartBytes == lastPart.length ? lastPart : Arrays.copyOf(lastPart, lastPartBytes);
+            lastPart = EMPTY;
+            lastPartBytes = 0;
         } else {
-            call.respondInParts(status, this);
+            part = Objects.requireNonNull(fullParts.poll());
         }
+        length -= part.length;
+        return part;
     }
 
-    byte[] join() {
-        if (parts.size() == 1) {
-            return parts.get(0);
+    /** Removes all bytes and returns them in one array, for a body that is known to be small. */
+    public byte[] takeAll() {
+        if (fullParts.isEmpty()) {
+            return takePart();
         }
         byte[] joined = new byte[length];
-        int offset = 0;
-        for (byte[] part : parts) {
+        while (length > 0) {
+            int offset = joined.length - length;
+            byte[] part = takePart();
             System.arraycopy(part, 0, joined, offset, part.length);
-            offset += part.length;
         }
         return joined;
     }

@@ -8,10 +8,12 @@ import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.ResponseBody;
+import io.gramme.node.base.admission.BucketShare;
 import io.gramme.node.base.admission.MemoryBudget;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +38,7 @@ final class StreamCall implements Call {
 
     StreamCall(StreamSession session, Frame.Request request) {
         this.isReserved = session.input().isReserved();
-        this.waitedMillis = session.input().waitedMillis();
+        this.waitedMillis = session.waitedMillis();
         this.session = session;
         this.request = request;
         this.method = HttpMethod.valueOf(request.method());
@@ -136,27 +138,19 @@ final class StreamCall implements Call {
     }
 
     @Override
-    public void respond(int status, byte @Nullable [] body) {
-        byte[] bytes = body == null ? EMPTY : body;
-        sendOrRefuse(bytes.length, () -> send(status, responseFields, bytes));
-    }
-
-    @Override
-    public void respondInParts(int status, ResponseBody body) {
-        sendOrRefuse(body.length(), () -> {
-            session.respond(this, new Frame.Response(request.id(), status, responseFields, EMPTY), body);
-            finished = true;
-        });
-    }
-
-    private void sendOrRefuse(int bodyBytes, Runnable send) {
-        if (bodyBytes > MemoryBudget.TINY_BYTES && session.isFull()) {
+    public void respond(int status, @Nullable ResponseBody body, Supplier<BucketShare> share) {
+        if (body != null && body.length() > MemoryBudget.TINY_BYTES && session.isFull(share)) {
             sendProblem(
                     Problem.of(503, "overloaded", "the client has not read the earlier responses on this stream yet"));
             return;
         }
         try {
-            send.run();
+            if (body == null || body.length() <= ResponseBody.PART_BYTES) {
+                send(status, responseFields, body == null ? EMPTY : body.takeAll());
+            } else {
+                session.respond(this, new Frame.Response(request.id(), status, responseFields, EMPTY), body, share);
+                finished = true;
+            }
         } catch (IllegalArgumentException e) {
             sendProblem(Problem.of(
                     406,

@@ -6,7 +6,7 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RequestGate;
 import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.admission.MemoryHold;
-import io.gramme.node.base.admission.SocketBacklog;
+import io.gramme.node.base.admission.Progress;
 import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import java.util.function.ObjIntConsumer;
@@ -28,8 +28,7 @@ final class StreamInput {
     private final Runnable onWaitChanged;
     private final ObjIntConsumer<Problem> onRefused;
     private @Nullable MemoryHold memory;
-    private long receivedBytes;
-    private final SocketBacklog backlog;
+    private final Progress progress;
 
     /** @param onRefused receives the problem and the id of a skipped frame */
     StreamInput(RequestGate.Ports ports, String caller, Runnable onWaitChanged, ObjIntConsumer<Problem> onRefused) {
@@ -37,12 +36,18 @@ final class StreamInput {
         this.caller = caller;
         this.onWaitChanged = onWaitChanged;
         this.onRefused = onRefused;
-        this.backlog = new SocketBacklog(nowNanos());
+        this.progress = new Progress(ports.memory());
     }
 
-    /** Passes the frames that a chunk completes to a handler, for as long as that returns {@code true}. */
-    void onBytes(byte[] chunk, int length, Predicate<Frame> onFrame) {
-        receivedBytes += length;
+    /**
+     * Passes the frames that a chunk completes to a handler, for as long as that returns {@code true}.
+     *
+     * @param waitedMillis how long the chunk has waited
+     */
+    void onBytes(byte[] chunk, int length, long waitedMillis, Predicate<Frame> onFrame) {
+        if (memory != null) {
+            progress.onBytes(length, reader.incompleteLength());
+        }
         reader.feed(chunk, length);
         for (Frame frame = reader.next(); frame != null; frame = reader.next()) {
             boolean continues = onFrame.test(frame);
@@ -53,24 +58,24 @@ final class StreamInput {
         }
         int incompleteBytes = reader.incompleteLength();
         if (memory == null && incompleteBytes > MemoryBudget.TINY_BYTES) {
-            reserve(incompleteBytes);
+            // An old backlog waits no further, so that the stream catches up.
+            reserve(incompleteBytes, MAX_WAIT_MILLIS - waitedMillis);
         }
     }
 
-    private void reserve(int bytes) {
+    private void reserve(int bytes, long maxWaitMillis) {
         MemoryHold hold =
                 ports.memory().hold(MemoryPool.UPLOADS).within(ports.shareOf(reader.incompleteTarget(), caller));
         memory = hold;
-        // An old backlog waits no further, so that the stream catches up.
-        hold.await(
-                (long) RequestGate.BODY_COPIES * bytes, MAX_WAIT_MILLIS - waitedMillis(), ports.timers(), reserved -> {
-                    if (reserved) {
-                        hold.yieldIfSlow(ports.timers(), () -> receivedBytes, () -> refuse(Problem.slowUpload()));
-                    } else {
-                        refuse(Problem.of(RequestFailure.memoryFull()));
-                    }
-                    onWaitChanged.run();
-                });
+        hold.await(RequestGate.arrivingBytes(bytes), maxWaitMillis, ports.timers(), reserved -> {
+            if (reserved) {
+                progress.restart();
+                hold.yieldIfStalled(ports.timers(), progress::isStalled, () -> refuse(Problem.stalledUpload()));
+            } else {
+                refuse(Problem.of(RequestFailure.memoryFull()));
+            }
+            onWaitChanged.run();
+        });
         onWaitChanged.run();
     }
 
@@ -89,18 +94,9 @@ final class StreamInput {
         return memory != null && !memory.isWaiting();
     }
 
-    void setReading(boolean isReading) {
-        backlog.setReading(isReading, nowNanos());
-    }
-
-    private long nowNanos() {
-        return ports.memory().nowMillis() * 1_000_000;
-    }
-
-    /** How long the current frame may have waited in the socket. */
-    long waitedMillis() {
-        long nowNanos = nowNanos();
-        return (nowNanos - backlog.arrivalNanos(nowNanos)) / 1_000_000;
+    /** Whether the input so far ends within a frame. */
+    boolean isInFrame() {
+        return reader.isInFrame();
     }
 
     void release() {

@@ -3,17 +3,17 @@ package io.gramme.node.api.http.stream;
 import io.gramme.common.stream.Fields;
 import io.gramme.common.stream.Frame;
 import io.gramme.common.stream.FrameWriter;
+import io.gramme.node.api.http.exchange.Output;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RequestGate;
 import io.gramme.node.api.http.exchange.ResponseBody;
+import io.gramme.node.base.admission.BucketShare;
 import io.gramme.node.base.admission.MemoryBudget;
-import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.metrics.MemoryPool;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One client stream: decodes request frames and writes response frames to its port. Confined to the connection's event
@@ -21,22 +21,18 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The memory used by a client that does not read its responses is bounded. Once {@link #FULL_BYTES} are buffered,
  * the session stops reading requests. The output counts in the node's memory budget. While that is full, a backlog's
- * further bodies are replaced by errors, and a slow client is disconnected.
+ * further bodies are replaced by errors, and a client that has stopped reading is disconnected.
  */
 public final class StreamSession {
-    private static final Logger LOG = LoggerFactory.getLogger("io.gramme.http");
     /** Reading pauses when the buffered output exceeds this size. */
     public static final int FULL_BYTES = 1 << 20;
     /** Reading resumes when the buffered output falls below this size. */
-    public static final int RESUME_BYTES = 1 << 18;
+    private static final int RESUME_BYTES = 1 << 18;
     /** Output is passed to the connection at this size, without waiting for the end of the event loop iteration. */
-    private static final int FLUSH_BYTES = 128 << 10;
+    private static final int FLUSH_BYTES = ResponseBody.PART_BYTES - MemoryBudget.TINY_BYTES;
 
-    /**
-     * The interval at which unsent output is measured again, because no event reports when a small backlog has been
-     * sent.
-     */
-    private static final long RECHECK_MILLIS = 50;
+    /** A client that reads none of its output for this long is disconnected. */
+    private static final long STALL_TIMEOUT_MILLIS = 60_000;
 
     /** The grace period on shutdown, so that requests already sent get an error instead of a closed connection. */
     private static final long GRACE_MILLIS = 500;
@@ -46,18 +42,14 @@ public final class StreamSession {
     private final StreamPort port;
     private final StreamInput in;
     private final RequestGate.Ports entry;
-    private final MemoryHold output;
+    private final Output output;
     private final List<StreamCall> inFlight = new ArrayList<>(0);
     /** The output of the current event loop iteration, or {@code null} if there is none. */
     private @Nullable FrameWriter out;
 
-    /** The {@link Streams} ticks of the last input and of the last progress of the output. */
+    /** The {@link Streams} tick of the last input. */
     private int lastInputTick;
 
-    private int lastOutputTick;
-    private long unsentBytes;
-    private long writtenBytes;
-    private boolean recheckScheduled;
     private boolean reading = true;
     private boolean paused;
 
@@ -77,7 +69,7 @@ public final class StreamSession {
         this.lastInputTick = streams.ticks();
         this.entry = streams.api().gate().ports();
         this.in = new StreamInput(entry, String.valueOf(client.authorization()), this::updateReading, this::refuse);
-        this.output = entry.memory().hold(MemoryPool.READS);
+        this.output = new Output(port, entry);
     }
 
     StreamClient client() {
@@ -85,9 +77,19 @@ public final class StreamSession {
     }
 
     /** Whether too much output is buffered to add another body. */
-    boolean isFull() {
-        long unreadBytes = port.unsentBytes() + (out == null ? 0 : out.length());
-        return unreadBytes > MemoryBudget.SMALL_BYTES && !entry.memory().hasRoom(MemoryPool.READS, null, 0);
+    boolean isFull(Supplier<BucketShare> share) {
+        long unreadBytes = output.unsentBytes() + (out == null ? 0 : out.length());
+        return unreadBytes > MemoryBudget.SMALL_BYTES
+                && !entry.memory().hold(MemoryPool.READS).within(share.get()).hasRoom();
+    }
+
+    long waitedMillis() {
+        return port.waitedMillis();
+    }
+
+    /** Whether the input so far ends within a frame. */
+    public boolean isInFrame() {
+        return in.isInFrame();
     }
 
     StreamInput input() {
@@ -98,29 +100,7 @@ public final class StreamSession {
         boolean wanted = !paused && !in.isWaiting();
         if (reading != wanted && !closed) {
             reading = wanted;
-            in.setReading(wanted);
             port.setReading(wanted);
-        }
-    }
-
-    /** Updates the amount of buffered output, and records progress if it has changed. */
-    private void updateUnsentBytes(long bytes) {
-        if (bytes != unsentBytes) {
-            output.set(bytes);
-            unsentBytes = bytes;
-            lastOutputTick = streams.ticks();
-        }
-        if (bytes == 0) {
-            output.stopYielding();
-            return;
-        }
-        output.yieldIfSlow(entry.timers(), () -> writtenBytes - port.unsentBytes(), port::close);
-        if (!recheckScheduled && !output.isReleased()) {
-            recheckScheduled = true;
-            streams.schedule(RECHECK_MILLIS, () -> {
-                recheckScheduled = false;
-                updateUnsentBytes(port.unsentBytes());
-            });
         }
     }
 
@@ -131,7 +111,7 @@ public final class StreamSession {
         }
         lastInputTick = streams.ticks();
         try {
-            in.onBytes(chunk, length, frame -> {
+            in.onBytes(chunk, length, port.waitedMillis(), frame -> {
                 onFrame(frame);
                 return !closeAfterFlush;
             });
@@ -212,25 +192,17 @@ public final class StreamSession {
         remove(call);
         if (out != null && out.length() > FLUSH_BYTES) {
             write(out);
-            updateUnsentBytes(port.unsentBytes());
         }
     }
 
     /** Sends a response at once, followed by the parts of its large body. */
-    void respond(StreamCall call, Frame.Response head, ResponseBody body) {
+    void respond(StreamCall call, Frame.Response head, ResponseBody body, Supplier<BucketShare> share) {
         writer().write(head, body.length());
-        List<byte[]> parts = new ArrayList<>(body.parts());
-        parts.add(0, writer().drain());
-        remove(call);
+        write(writer());
         if (!closed) {
-            writtenBytes += (long) parts.get(0).length + body.length();
-            try {
-                port.send(parts);
-                updateUnsentBytes(port.unsentBytes());
-            } catch (RuntimeException | OutOfMemoryError fault) {
-                onWriteFailure(fault);
-            }
+            output.add(body, share, this::onSent);
         }
+        remove(call);
     }
 
     /** Removes a call by moving the last one into its position. */
@@ -268,12 +240,16 @@ public final class StreamSession {
     }
 
     private void write(FrameWriter writer) {
-        writer.drainTo((frames, length) -> {
-            if (!closed && length > 0) {
-                writtenBytes += length;
-                port.send(frames, length);
-            }
-        });
+        ResponseBody frames = new ResponseBody();
+        writer.drainTo((bytes, length) -> frames.write(bytes, 0, length));
+        if (!closed) {
+            output.add(frames, this::callerShare, this::onSent);
+        }
+    }
+
+    /** Small responses are sent together, so they count in the share of the stream's caller. */
+    private BucketShare callerShare() {
+        return BucketShare.ofCaller(String.valueOf(client.authorization()));
     }
 
     /** Writes the buffered frames. */
@@ -284,38 +260,18 @@ public final class StreamSession {
             write(writer);
             streams.recycle(writer);
         }
-        if (closed) {
-            return;
-        }
-        updateUnsentBytes(port.unsentBytes());
-        if (closeAfterFlush) {
+        if (closeAfterFlush && !closed) {
             closed = true;
-            lastOutputTick = streams.ticks();
-            port.end();
-        } else if (!paused && unsentBytes > FULL_BYTES) {
+            output.add(new ResponseBody(), this::callerShare, port::end);
+        } else if (output.unsentBytes() > FULL_BYTES) {
             paused = true;
-
-            lastOutputTick = streams.ticks();
             updateReading();
         }
     }
 
-    /** Closes the stream after a failed or partial write, because later frames could not be decoded. */
-    void onWriteFailure(Throwable fault) {
-        LOG.warn(
-                "closing the client stream from {} because a write failed: {}",
-                client.remoteAddress(),
-                fault.toString());
-        closed = true;
-        port.close();
-    }
-
-    /** Resumes reading, because the client has consumed enough output. */
-    public void onWritable() {
-        updateUnsentBytes(port.unsentBytes());
-        if (paused && !closed) {
+    private void onSent() {
+        if (paused && output.unsentBytes() < RESUME_BYTES) {
             paused = false;
-
             lastInputTick = streams.ticks();
             updateReading();
         }
@@ -323,15 +279,12 @@ public final class StreamSession {
 
     /** Periodic check: pings an idle client, and disconnects one that is unresponsive or does not read. */
     void onTick() {
-        int now = streams.ticks();
-        updateUnsentBytes(port.unsentBytes());
-        // While reading is paused or the stream has ended, only output progress counts as activity.
-        boolean notReading = paused || closed;
-        int idleTicks = now - (notReading ? lastOutputTick : lastInputTick);
-        if (idleTicks >= (notReading ? Streams.STALL_TIMEOUT_TICKS : Streams.IDLE_TIMEOUT_TICKS)) {
+        // While reading is paused, the client's input cannot show that it is alive.
+        int idleTicks = paused ? 0 : streams.ticks() - lastInputTick;
+        if (idleTicks >= Streams.IDLE_TIMEOUT_TICKS || output.idleMillis() >= STALL_TIMEOUT_MILLIS) {
             port.close();
-        } else if (!notReading && idleTicks == Streams.PING_TICKS) {
-            send(new Frame.Ping(now));
+        } else if (idleTicks == Streams.PING_TICKS) {
+            send(new Frame.Ping(streams.ticks()));
         }
     }
 
@@ -351,7 +304,7 @@ public final class StreamSession {
     public void onClosed() {
         closed = true;
         in.release();
-        output.release();
+        output.discard();
         streams.remove(this);
         List<StreamCall> abandoned = List.copyOf(inFlight);
         inFlight.clear();

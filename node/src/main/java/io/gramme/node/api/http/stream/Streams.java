@@ -31,8 +31,6 @@ public final class Streams {
     static final int PING_TICKS = 12;
 
     static final int IDLE_TIMEOUT_TICKS = 24;
-    /** A client with a full output buffer is disconnected after one minute without progress. */
-    static final int STALL_TIMEOUT_TICKS = 12;
 
     /** Limits ring change notifications to ten per second. */
     private static final long NOTIFY_DELAY_MILLIS = 100;
@@ -148,13 +146,7 @@ public final class Streams {
     private void flush() {
         // A send may close a connection and make other sessions write; those are appended to the list.
         for (int i = 0; i < pendingFlush.size(); i++) {
-            StreamSession session = pendingFlush.get(i);
-            try {
-                session.flush();
-            } catch (RuntimeException | OutOfMemoryError fault) {
-                // Direct memory may be exhausted. The other sessions must still be flushed.
-                session.onWriteFailure(fault);
-            }
+            pendingFlush.get(i).flush();
         }
         pendingFlush.clear();
     }

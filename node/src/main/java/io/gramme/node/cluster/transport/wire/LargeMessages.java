@@ -2,6 +2,7 @@ package io.gramme.node.cluster.transport.wire;
 
 import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.admission.MemoryHold;
+import io.gramme.node.base.admission.Progress;
 import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.base.runtime.Timers;
@@ -24,6 +25,9 @@ final class LargeMessages {
     private static final int CHUNK_BYTES = FrameKind.MAX_BODY_BYTES - FrameKind.CHUNK_PREFIX_BYTES;
     private static final int MAX_STREAMS = 64;
 
+    /** Shorter than for a client, because a paused peer's queue keeps large messages from all other peers. */
+    private static final long STALL_MILLIS = 1_000;
+
     /** A partly received body. {@code bytes} is null if it exceeded the budget and its chunks are being skipped. */
     private static final class Assembly {
         final int totalBytes;
@@ -42,9 +46,9 @@ final class LargeMessages {
     private final Timers timers;
     private final Runnable onSlowPeer;
     private final MemoryHold queued;
+    private final Progress progress;
     private final Deque<byte[]> outgoing = new ArrayDeque<>();
     private final Map<Integer, Assembly> incoming = new HashMap<>();
-    private long sentBytes;
     private int headSentBytes;
     private int stream;
 
@@ -54,12 +58,16 @@ final class LargeMessages {
         this.timers = timers;
         this.onSlowPeer = onSlowPeer;
         this.queued = budget.hold(MemoryPool.PEER_OUTPUT);
+        this.progress = new Progress(budget);
     }
 
     /** Queues a whole body, which starts with its kind. The caller must have checked {@link #hasCapacity}. */
     void offer(byte[] body) {
+        if (outgoing.isEmpty()) {
+            progress.restart();
+        }
         queued.add(body.length);
-        queued.yieldIfSlow(timers, () -> sentBytes, onSlowPeer);
+        queued.yieldIfStalled(timers, () -> progress.idleMillis() >= STALL_MILLIS, onSlowPeer);
         outgoing.add(body);
     }
 
@@ -69,7 +77,7 @@ final class LargeMessages {
 
     /** Whether the queue has space for a body of this length. */
     boolean hasCapacity(int length) {
-        return budget.hasRoom(MemoryPool.PEER_OUTPUT, null, length);
+        return budget.hasRoom(MemoryPool.PEER_OUTPUT, length);
     }
 
     /** Appends the next chunks, at most {@link #MAX_BYTES_PER_FLUSH}. */
@@ -84,7 +92,7 @@ final class LargeMessages {
                     .put(body, headSentBytes, count)
                     .end();
             sent += count;
-            sentBytes += count;
+            progress.restart();
             headSentBytes += count;
             if (headSentBytes == body.length) {
                 outgoing.removeFirst();

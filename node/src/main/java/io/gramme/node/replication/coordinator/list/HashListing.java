@@ -274,8 +274,7 @@ final class HashListing {
 
     private void startReads() {
         if (valueBytes > ListResult.MAX_VALUE_BYTES
-                || (valueBytes > MemoryBudget.SMALL_BYTES
-                        && !shard.ports.memory().hasRoomFor(request.requestId()))) {
+                || (valueBytes > MemoryBudget.SMALL_BYTES && !request.memory().hasRoom())) {
             truncatePage();
         }
         while (!finished && readsInFlight < MAX_CONCURRENT_READS && !pendingReads.isEmpty()) {

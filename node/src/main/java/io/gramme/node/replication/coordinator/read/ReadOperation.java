@@ -141,9 +141,9 @@ public final class ReadOperation implements RequestTimer.Timed {
     /** Consults only the index, because loading values to refuse them would stall the event loop. */
     private boolean isKnownNotToFit() {
         ShardStore store = shard.store();
-        return requestId != null
+        return memory != null
                 && store != null
-                && !shard.ports.memory().hasRoomFor(requestId)
+                && !memory.hasRoom()
                 && store.records().storage().header(KeySpace.LIVE, key) instanceof Storage.HeaderFound found
                 && found.payloadBytes() > MemoryBudget.SMALL_BYTES;
     }

@@ -2,12 +2,14 @@ package io.gramme.node.api.http.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.base.admission.BucketShare;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.runtime.nio.SystemClock;
 import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -71,7 +73,7 @@ class HttpExchangeTest {
         public void setHeader(CharSequence name, CharSequence value) {}
 
         @Override
-        public void respond(int status, byte @Nullable [] body) {
+        public void respond(int status, @Nullable ResponseBody body, Supplier<BucketShare> share) {
             responseCount++;
         }
 

@@ -49,8 +49,8 @@ import io.gramme.ring.Key;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -137,13 +137,14 @@ final class StreamFixture implements Coordinator {
         private final FrameReader frameReader = new FrameReader(1 << 30);
         final StreamSession session = streams.open(new StreamClient(null, null, "here"), this);
         boolean consumesOutput = true;
-        /** Makes every send to this client fail, as when memory is exhausted. */
+        /** Makes every write to this client fail. */
         boolean failsSends;
 
         boolean isReading = true;
         boolean ended;
         boolean closed;
-        private long unsentBytes;
+        long waitedMillis;
+        private final ArrayDeque<Runnable> blockedWrites = new ArrayDeque<>();
 
         void send(Frame... frames) {
             FrameWriter writer = new FrameWriter();
@@ -174,30 +175,43 @@ final class StreamFixture implements Coordinator {
                     .toList();
         }
 
-        void consumeAll() {
-            unsentBytes = 0;
-            executor.execute(session::onWritable);
+        /** Reads one part of the output. */
+        void consumePart() {
+            executor.execute(blockedWrites.remove());
             settle();
         }
 
-        @Override
-        public void send(byte[] bytes, int length) {
-            if (failsSends) {
-                throw new OutOfMemoryError("none is left outside the heap");
+        void consumeAll() {
+            consumesOutput = true;
+            if (!blockedWrites.isEmpty()) {
+                consumePart();
             }
-            unsentBytes += consumesOutput ? 0 : length;
-            byte[] copy = Arrays.copyOf(bytes, length);
-            frameReader.feed(copy, length);
+        }
+
+        @Override
+        public void write(byte[] part, Consumer<Boolean> onEnd) {
+            if (failsSends) {
+                onEnd.accept(false);
+            } else if (consumesOutput) {
+                consume(part, onEnd);
+            } else {
+                blockedWrites.add(() -> consume(part, onEnd));
+            }
+        }
+
+        private void consume(byte[] part, Consumer<Boolean> onEnd) {
+            frameReader.feed(part, part.length);
             List<Frame> frames = new ArrayList<>();
             for (Frame frame = frameReader.next(); frame != null; frame = frameReader.next()) {
                 frames.add(frame);
             }
             writes.add(frames);
+            onEnd.accept(true);
         }
 
         @Override
-        public long unsentBytes() {
-            return unsentBytes;
+        public long waitedMillis() {
+            return waitedMillis;
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.gramme.common.stream.Fields;
 import io.gramme.common.stream.Frame;
 import io.gramme.common.stream.FrameWriter;
 import io.gramme.node.base.admission.MemoryHold;
+import io.gramme.node.base.admission.Progress;
 import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -148,12 +149,13 @@ class StreamSessionTest {
         fixture.run(3_000);
         slow.consumeAll();
 
+        slow.waitedMillis = 3_000;
         slow.send(changes().get(0));
         slow.send(changes().get(0));
         assertThat(slow.responses()).containsExactly("9:200", "1:504", "1:504");
         assertThat(fixture.writtenKeys).isEmpty();
 
-        fixture.run(500);
+        slow.waitedMillis = 0;
         slow.send(changes().get(0));
         assertThat(fixture.writtenKeys).hasSize(1);
     }
@@ -179,11 +181,11 @@ class StreamSessionTest {
     void disconnectsAClientThatReadsNothingForAMinute() {
         StreamFixture.Client slow = connect();
         slow.consumesOutput = false;
-        slow.send(StreamFixture.get(1), StreamFixture.get(2));
+        slow.send(StreamFixture.get(1));
         fixture.completeRead(0, foundValue(StreamSession.FULL_BYTES));
         fixture.run(MINUTE_MILLIS / 2);
         // Progress restarts the timeout.
-        fixture.completeRead(1, foundValue(1));
+        slow.consumePart();
         fixture.run(MINUTE_MILLIS / 2 + 10_000);
         assertThat(slow.closed).isFalse();
         fixture.run(MINUTE_MILLIS / 2);
@@ -215,7 +217,6 @@ class StreamSessionTest {
         StreamFixture.Client client = connect();
         client.consumesOutput = false;
         client.send(new Frame.Draining());
-        assertThat(client.ended).isTrue();
         for (int i = 0; i < 30; i++) {
             fixture.run(MINUTE_MILLIS / 6);
             client.send(new Frame.Ping(i));
@@ -235,7 +236,8 @@ class StreamSessionTest {
             fixture.completeRead(i, foundValue(valueBytes));
         }
         fixture.settle();
-        assertThat(slow.unsentBytes()).isBetween(limitBytes(), limitBytes() + 2L * valueBytes);
+        assertThat(fixture.memory.usedBytes(MemoryPool.READS)).isBetween(limitBytes() / 2, limitBytes() + valueBytes);
+        slow.consumeAll();
         assertThat(slow.responses()).contains("1:200", "12:503");
     }
 
@@ -262,8 +264,6 @@ class StreamSessionTest {
         int valueBytes = 8 << 20;
         int id = 0;
         List<StreamFixture.Client> slow = List.of(connect(), connect(), connect());
-        long unsentBytes = 0;
-        int rejected = 0;
         for (StreamFixture.Client slowClient : slow) {
             slowClient.consumesOutput = false;
             for (int endId = id + 7; id < endId; id++) {
@@ -272,20 +272,17 @@ class StreamSessionTest {
             for (int read = id - 7; read < id; read++) {
                 fixture.completeRead(read, foundValue(valueBytes));
                 fixture.settle();
-                rejected += slowClient.responses().toString().contains("503") ? 1 : 0;
             }
-            unsentBytes += slowClient.unsentBytes();
         }
-        assertThat(unsentBytes).isBetween(limitBytes(), limitBytes() + 3L * valueBytes);
-        assertThat(rejected).isPositive();
+        assertThat(fixture.memory.usedBytes(MemoryPool.READS)).isBetween(limitBytes(), limitBytes() + 3L * valueBytes);
         StreamFixture.Client other = connect();
         other.send(StreamFixture.get(id));
         fixture.completeRead(id, foundValue(valueBytes));
         fixture.settle();
         assertThat(other.responses()).containsExactly(id + ":200");
-        slow.forEach(client -> fixture.executor.execute(client.session::onClosed));
-        fixture.settle();
-        assertThat(fixture.memory.usedBytes(MemoryPool.READS)).isLessThanOrEqualTo(valueBytes + 1_000);
+        slow.forEach(StreamFixture.Client::consumeAll);
+        assertThat(slow).allMatch(client -> client.responses().toString().contains(":503"));
+        assertThat(fixture.memory.totalBytes()).isZero();
     }
 
     private long limitBytes() {
@@ -298,13 +295,13 @@ class StreamSessionTest {
         hung.consumesOutput = false;
         hung.send(StreamFixture.get(0));
         fixture.completeRead(0, foundValue((int) limitBytes() - 1_000));
-        fixture.run(5_000);
+        fixture.run(6_000);
         assertThat(hung.closed).isFalse();
 
         fixture.memory.hold(MemoryPool.READS).add(1 << 20);
-        assertThat(fixture.memory.hasRoomFor("other")).isFalse();
+        assertThat(fixture.memory.holdResults("other").hasRoom()).isFalse();
         fixture.run(100);
-        assertThat(fixture.memory.hasRoomFor("other")).isTrue();
+        assertThat(fixture.memory.holdResults("other").hasRoom()).isTrue();
         assertThat(hung.closed).isTrue();
     }
 
@@ -348,8 +345,8 @@ class StreamSessionTest {
         }
         fixture.memory.hold(MemoryPool.UPLOADS).add(fixture.memory.limitBytes(MemoryPool.UPLOADS));
         receive(client, frame, isAdmittedButStalls ? 50 : 0, 100);
-        fixture.run(1_100);
-        fixture.memory.hasRoom(MemoryPool.UPLOADS, null, 1 << 20);
+        fixture.run(isAdmittedButStalls ? Progress.CLIENT_STALL_MILLIS : 1_100);
+        fixture.memory.hasRoom(MemoryPool.UPLOADS, 1 << 20);
         fixture.settle();
         assertThat(client.responses()).containsExactly("1:503");
 

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class ConnectionMemoryTest {
+class HeadMemoryTest {
     private static final String GET = "GET / HTTP/1.1\r\nHost: h\r\n\r\n";
     private static final String LARGE_HEAD = "GET / HTTP/1.1\r\nCookie: " + "a".repeat(60_000) + "\r\n";
     private static final long HEAP = 128 << 20;
@@ -41,7 +41,7 @@ class ConnectionMemoryTest {
         channel.pipeline()
                 .addLast("httpDecoder", new HttpRequestDecoder(1 << 16, 1 << 16, 1 << 16))
                 .addLast("routes", new ChannelInboundHandlerAdapter());
-        ConnectionMemory.install(channel.pipeline(), "routes", memory, timers);
+        HeadMemory.install(channel.pipeline(), "routes", memory, timers);
         channel.writeInbound(Unpooled.wrappedBuffer(text.getBytes(US_ASCII)));
         channels.add(channel);
         return channel;
@@ -86,19 +86,5 @@ class ConnectionMemoryTest {
 
         assertThat(open).isBetween(40L, 50L);
         assertThat(respond(send(GET)).isOpen()).isTrue();
-    }
-
-    @Test
-    void pipelinedRequestsCountUntilTheirResponses() {
-        long open = Stream.generate(() -> send(GET.repeat(1_024)))
-                .limit(30)
-                .filter(EmbeddedChannel::isOpen)
-                .count();
-        assertThat(open).isEqualTo(16);
-
-        for (int i = 0; i < 1_024; i++) {
-            respond(channels.get(0));
-        }
-        assertThat(memory.usedBytes(MemoryPool.UPLOADS)).isEqualTo(15 << 20);
     }
 }

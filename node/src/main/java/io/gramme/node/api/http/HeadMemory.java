@@ -2,6 +2,7 @@ package io.gramme.node.api.http;
 
 import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.admission.MemoryHold;
+import io.gramme.node.base.admission.Progress;
 import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.base.runtime.Timers;
@@ -18,23 +19,16 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
-import io.vertx.core.http.HttpConnection;
-import io.vertx.core.http.impl.HttpServerConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts what one connection holds besides its bodies: large request heads, from their first bytes until a response
- * ends, the decoder's buffer that they have enlarged, and pipelined requests. Without room, or if the client is slow
- * while others need the memory, it closes the connection, because there may be no request to respond to yet. Confined to the connection's event loop.
+ * Counts the large request heads of one connection, from their first bytes until a response ends, and the decoder's
+ * buffer that they have enlarged. Without room, or if a head is held for long while others need the memory, it closes
+ * the connection, because there may be no request to respond to yet. Confined to the connection's event loop.
  */
-final class ConnectionMemory extends ChannelDuplexHandler {
+final class HeadMemory extends ChannelDuplexHandler {
     private static final String DECODED = "decoded-heads";
     private static final String RAW = "raw-heads";
-
-    /** A decoded request that waits, or a response without a body that the client has not read. */
-    private static final int QUEUED_BYTES = 1 << 10;
-    /** Fewer are not counted, so that ordinary connections need no hold. */
-    private static final int MIN_QUEUED = 4;
 
     private final MemoryBudget budget;
     private final Timers timers;
@@ -45,26 +39,14 @@ final class ConnectionMemory extends ChannelDuplexHandler {
     private long bufferBytes;
     private boolean closesAfterResponse;
     private boolean isInBody;
-    private @Nullable MemoryHold queue;
-    private long queueBytes;
-    private int openRequests;
-    private int unreadResponses;
-    private long responses;
 
-    private ConnectionMemory(MemoryBudget budget, Timers timers) {
+    private HeadMemory(MemoryBudget budget, Timers timers) {
         this.budget = budget;
         this.timers = timers;
     }
 
-    static void install(HttpConnection connection, MemoryBudget budget, Timers timers) {
-        if (connection instanceof HttpServerConnection http) {
-            ChannelHandlerContext context = http.channelHandlerContext();
-            install(context.pipeline(), context.name(), budget, timers);
-        }
-    }
-
     static void install(ChannelPipeline pipeline, String routes, MemoryBudget budget, Timers timers) {
-        ConnectionMemory handler = new ConnectionMemory(budget, timers);
+        HeadMemory handler = new HeadMemory(budget, timers);
         pipeline.addBefore(routes, DECODED, handler).addBefore("httpDecoder", RAW, handler.new Raw());
     }
 
@@ -86,7 +68,6 @@ final class ConnectionMemory extends ChannelDuplexHandler {
             context.fireChannelRead(message);
             if (!context.isRemoved()) {
                 update(context);
-                updateQueue(context);
             }
         }
     }
@@ -101,7 +82,6 @@ final class ConnectionMemory extends ChannelDuplexHandler {
                             header.getKey().length() + header.getValue().length());
         }
         isInBody = !(message instanceof LastHttpContent);
-        openRequests += message instanceof HttpRequest ? 1 : 0;
         undecodedBytes = 0;
         context.fireChannelRead(message);
     }
@@ -121,20 +101,15 @@ final class ConnectionMemory extends ChannelDuplexHandler {
             context.write(message, promise);
             return;
         }
-        openRequests--;
-        responses++;
-        unreadResponses = context.channel().isWritable() ? 0 : unreadResponses + 1;
         context.write(
                 message, closesAfterResponse ? promise.unvoid().addListener(ChannelFutureListener.CLOSE) : promise);
         decodedBytes = 0;
         update(context);
-        updateQueue(context);
     }
 
     /** Closed connections are freed only after the loop has read all others, so closing alone is not enough. */
     private boolean isExhausted() {
-        return budget.usedBytes(MemoryPool.SMALL) > budget.limitBytes(MemoryPool.SMALL)
-                || (queue != null && !budget.hasRoom(MemoryPool.UPLOADS, null, 0));
+        return budget.usedBytes(MemoryPool.SMALL) > budget.limitBytes(MemoryPool.SMALL);
     }
 
     private void refuse(ChannelHandlerContext context) {
@@ -158,37 +133,6 @@ final class ConnectionMemory extends ChannelDuplexHandler {
         return true;
     }
 
-    @Override
-    public void channelWritabilityChanged(ChannelHandlerContext context) {
-        if (context.channel().isWritable()) {
-            unreadResponses = 0;
-            updateQueue(context);
-        }
-        context.fireChannelWritabilityChanged();
-    }
-
-    private void updateQueue(ChannelHandlerContext context) {
-        int count = openRequests + unreadResponses;
-        long bytes = count < MIN_QUEUED || context.isRemoved() ? 0 : (long) count * QUEUED_BYTES;
-        if (bytes == queueBytes) {
-            return;
-        } else if (queue == null) {
-            queue = budget.hold(MemoryPool.UPLOADS);
-        }
-        if (bytes < queueBytes) {
-            queue.set(bytes);
-        } else if (!queue.tryAdd(bytes - queueBytes)) {
-            queue.set(bytes);
-            refuse(context);
-        }
-        queueBytes = bytes;
-        if (bytes == 0) {
-            queue.stopYielding();
-        } else {
-            queue.yieldIfSlow(timers, () -> responses * MemoryBudget.SMALL_BYTES, context::close);
-        }
-    }
-
     private void update(ChannelHandlerContext context) {
         long bytes = decodedBytes + undecodedBytes;
         if (bytes <= MemoryBudget.TINY_BYTES || context.isRemoved()) {
@@ -196,14 +140,12 @@ final class ConnectionMemory extends ChannelDuplexHandler {
             return;
         } else if (memory == null) {
             memory = budget.hold(MemoryPool.UPLOADS);
-            memory.yieldIfSlow(timers, () -> 0, context::close);
+            memory.yieldIfStalled(timers, new Progress(budget)::isStalled, context::close);
         }
 
         memory.set(Math.min(bytes, MemoryBudget.SMALL_BYTES));
         // The routes can refuse a complete request, so it is dropped later than an incomplete one.
-        if (undecodedBytes > MemoryBudget.TINY_BYTES
-                ? budget.isTight(MemoryPool.SMALL)
-                : budget.usedBytes(MemoryPool.SMALL) > budget.limitBytes(MemoryPool.SMALL)) {
+        if (undecodedBytes > MemoryBudget.TINY_BYTES ? budget.isTight(MemoryPool.SMALL) : isExhausted()) {
             refuse(context);
         }
     }
@@ -221,9 +163,6 @@ final class ConnectionMemory extends ChannelDuplexHandler {
         release();
         if (buffer != null) {
             buffer.release();
-        }
-        if (queue != null) {
-            queue.release();
         }
     }
 }
