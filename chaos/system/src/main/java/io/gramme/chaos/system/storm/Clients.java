@@ -1,7 +1,6 @@
 package io.gramme.chaos.system.storm;
 
 import io.gramme.chaos.system.storm.Mix.Group;
-import io.gramme.chaos.system.storm.Mix.Kind;
 import io.gramme.chaos.system.storm.Mix.Pace;
 import io.gramme.chaos.system.storm.Mix.Protocol;
 import java.io.IOException;
@@ -69,7 +68,7 @@ final class Clients {
     }
 
     private void connect(Group group, int client) throws InterruptedException {
-        Socket socket = cluster.newSocket();
+        Socket socket = cluster.newSocket(cluster.setup.hasTls());
         sockets.add(socket);
         try (socket) {
             if (isStopped) {
@@ -93,8 +92,7 @@ final class Clients {
             if (group.style().pace() != Pace.FAST) {
                 socket.setReceiveBufferSize(SMALL_WINDOW_BYTES);
             }
-            int node = group.node() == Mix.ALL_NODES ? 1 + client % 3 : group.node();
-            return cluster.connect(socket, node, group.style());
+            return cluster.connect(socket, cluster.nodeOf(group.node(), client).data(), group.style());
         } finally {
             connecting.release();
             started.await();
@@ -109,14 +107,15 @@ final class Clients {
                 return;
             }
         }
-        while (!isStopped) {
+        while (!isStopped && connection.isReusable()) {
             for (int slot = 0; slot < group.style().depth(); slot++) {
                 connection.send(workload.next(group, client, slot, connection.etag()));
             }
             connection.flush();
             boolean wasRefused = false;
             for (int slot = 0; slot < group.style().depth(); slot++) {
-                int status = connection.receive();
+                int status =
+                        connection.receive(group.route().name().equals("batch")).status();
                 count(group, status);
                 wasRefused |= status >= 400;
             }
@@ -126,7 +125,7 @@ final class Clients {
 
     private void count(Group group, int status) {
         statuses.merge(Integer.toString(status), 1, Integer::sum);
-        if (!EXPECTED.contains(status) && !(status == 400 && group.kind() == Kind.LONG_BATCH)) {
+        if (!EXPECTED.contains(status) && !Workload.isIntended(group.route(), status)) {
             violations.add(group + " got " + status);
         }
     }

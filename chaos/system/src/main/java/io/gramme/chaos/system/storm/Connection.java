@@ -1,6 +1,9 @@
 package io.gramme.chaos.system.storm;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.gramme.chaos.system.storm.Mix.Pace;
 import io.gramme.chaos.system.storm.Mix.Protocol;
@@ -19,6 +22,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Speaks HTTP or the stream protocol on a blocking socket, at a given pace. An interrupt ends its pauses. */
 final class Connection {
@@ -26,11 +31,11 @@ final class Connection {
     private static final int REQUEST_FRAME = 1;
     private static final int RESPONSE_FRAME = 2;
     private static final int FRAME_HEADER_BYTES = 5;
-    private static final int ETAG_FIELD = 2;
+    private static final Map<Integer, String> FIELDS = Map.of(2, "etag", 3, "content-type", 19, "retry-after");
     private static final int BUFFER_BYTES = 16 << 10;
     private static final int CHUNK_BYTES = 64 << 10;
-    /** Enough for the results of a batch of puts. */
-    private static final int KEPT_BODY_BYTES = 512 << 10;
+    /** Longer strings are values, because a cursor must fit into a request line. */
+    private static final int OUTLINED_STRING_BYTES = 16 << 10;
 
     private static final int SLOW_STEPS = 30;
     private static final int SLOW_STEP_MILLIS = 100;
@@ -43,6 +48,10 @@ final class Connection {
     private int sent;
     private int received;
     private String etag = "\"none\"";
+    private long linkIdleNanos = System.nanoTime();
+    private int stringBytes;
+    private boolean isReusable = true;
+    private boolean isInResponse;
 
     Connection(InputStream in, OutputStream out, Style style) {
         this.style = style;
@@ -65,25 +74,60 @@ final class Connection {
         return etag;
     }
 
+    /** Whether another request may follow, because no upload was abandoned and no response announced the end. */
+    boolean isReusable() {
+        return isReusable;
+    }
+
+    /** Whether a response has begun and not ended. */
+    boolean isInResponse() {
+        return isInResponse;
+    }
+
     void send(Request request) throws IOException, InterruptedException {
         pending.put(++sent, request);
         List<ByteBuffer> parts = style.protocol() == Protocol.STREAM ? frame(request) : message(request);
         int length = Request.length(parts);
-        Pace pace = request.body().isEmpty() ? Pace.FAST : style.pace();
-        int step = pace == Pace.SLOW ? length / SLOW_STEPS + 1 : pace == Pace.HUNG ? length - 1 : Integer.MAX_VALUE;
+        int step = switch (request.body().isEmpty() ? Pace.FAST : style.pace()) {
+            case FAST -> Integer.MAX_VALUE;
+            case SLOW -> length / SLOW_STEPS + 1;
+            case HUNG -> length - 1;
+            case STEADY -> Math.min(CHUNK_BYTES, style.bytesPerSecond() / 10);
+        };
         int untilPause = step;
         for (ByteBuffer part : parts) {
-            for (int done = 0; done < part.remaining(); ) {
-                if (untilPause == 0) {
-                    out.flush();
-                    Thread.sleep(pace == Pace.HUNG ? Long.MAX_VALUE : SLOW_STEP_MILLIS);
-                    untilPause = step;
-                }
+            for (int done = 0; done < part.remaining() && isReusable; ) {
                 int count = Math.min(untilPause, part.remaining() - done);
                 out.write(part.array(), part.arrayOffset() + part.position() + done, count);
                 done += count;
+                length -= count;
                 untilPause -= count;
+                if (untilPause == 0 && length > 0) {
+                    pauseUpload(step);
+                    untilPause = step;
+                }
             }
+        }
+        occupyLink(step - untilPause);
+    }
+
+    private void pauseUpload(int sentBytes) throws IOException, InterruptedException {
+        out.flush();
+        if (style.pace() == Pace.STEADY) {
+            occupyLink(sentBytes);
+            isReusable = style.protocol() == Protocol.STREAM || pending.size() > 1 || in.available() == 0;
+        } else {
+            Thread.sleep(style.pace() == Pace.HUNG ? Long.MAX_VALUE : SLOW_STEP_MILLIS);
+        }
+    }
+
+    /** Waits for as long as a steady link needs for these bytes. It makes up for a pause that lasted too long. */
+    private void occupyLink(int bytes) throws InterruptedException {
+        if (style.pace() == Pace.STEADY) {
+            long idleNanos = Math.min(System.nanoTime() - linkIdleNanos, MILLISECONDS.toNanos(SLOW_STEP_MILLIS));
+            long waitNanos = SECONDS.toNanos(bytes) / style.bytesPerSecond() - idleNanos;
+            linkIdleNanos = System.nanoTime() + waitNanos;
+            NANOSECONDS.sleep(waitNanos);
         }
     }
 
@@ -136,66 +180,89 @@ final class Connection {
         }
     }
 
-    /** Reads the next response, passes a success to its request, and returns the status. */
-    int receive() throws IOException, InterruptedException {
-        if (style.protocol() == Protocol.STREAM) {
-            return receiveFrame();
+    /** Reads the next response, and passes a success to its request. */
+    Response receive(boolean isOutlined) throws IOException, InterruptedException {
+        StringBuilder outline = isOutlined ? new StringBuilder() : null;
+        stringBytes = 0;
+        Response response = style.protocol() == Protocol.STREAM ? receiveFrame(outline) : receiveMessage(outline);
+        isInResponse = false;
+        etag = response.headers().getOrDefault("etag", etag);
+        Request request = pending.remove(response.id());
+        if (request != null && response.isSuccess()) {
+            request.onSuccess().accept(response.outline());
         }
-        int status = readStatus();
-        Map<String, String> headers = readHeaders();
-        etag = headers.getOrDefault("etag", etag);
-        StringBuilder body = new StringBuilder();
-        if (headers.containsKey("transfer-encoding")) {
-            for (int count; (count = Integer.parseInt(readLine(), 16)) > 0; readLine()) {
-                readBody(count, received + 1, body);
-            }
-            readHeaders();
-        } else if (status != 304) {
-            readBody(Integer.parseInt(headers.getOrDefault("content-length", "0")), received + 1, body);
-        }
-        return complete(++received, status, body);
+        return response;
     }
 
-    private int receiveFrame() throws IOException, InterruptedException {
+    private Response receiveMessage(@Nullable StringBuilder outline) throws IOException, InterruptedException {
+        int status = readStatus();
+        isInResponse = true;
+        Map<String, String> headers = readHeaders();
+        isReusable &= !"close".equalsIgnoreCase(headers.get("connection"));
+        Request request = pending.get(++received);
+        boolean hasBody = status != 304 && (request == null || !request.method().equals("HEAD"));
+        if (hasBody && headers.containsKey("transfer-encoding")) {
+            for (int count; (count = Integer.parseInt(readLine(), 16)) > 0; readLine()) {
+                readBody(count, outline);
+            }
+            readHeaders();
+        } else if (hasBody) {
+            readBody(Integer.parseInt(headers.getOrDefault("content-length", "0")), outline);
+        }
+        return new Response(received, status, headers, Objects.toString(outline, ""));
+    }
+
+    private Response receiveFrame(@Nullable StringBuilder outline) throws IOException, InterruptedException {
         int remaining = in.readInt() - FRAME_HEADER_BYTES;
         while (in.readByte() != RESPONSE_FRAME) {
             in.skipNBytes(Integer.BYTES + (long) remaining);
             remaining = in.readInt() - FRAME_HEADER_BYTES;
         }
+        isInResponse = true;
         int id = in.readInt();
         int status = in.readUnsignedShort();
         remaining -= 3;
+        Map<String, String> headers = new HashMap<>();
         for (int fields = in.readUnsignedByte(); fields > 0; fields--) {
             int code = in.readUnsignedByte();
             int nameBytes = code == 0 ? 2 + in.readNBytes(in.readUnsignedByte()).length : 1;
             byte[] value = in.readNBytes(in.readUnsignedShort());
-            etag = code == ETAG_FIELD ? new String(value, ISO_8859_1) : etag;
+            if (FIELDS.containsKey(code)) {
+                headers.put(FIELDS.get(code), new String(value, ISO_8859_1));
+            }
             remaining -= nameBytes + Short.BYTES + value.length;
         }
-        StringBuilder body = new StringBuilder();
-        readBody(remaining, id, body);
-        return complete(id, status, body);
+        readBody(remaining, outline);
+        return new Response(id, status, headers, Objects.toString(outline, ""));
     }
 
-    private int complete(int id, int status, StringBuilder body) {
-        Request request = pending.remove(id);
-        if (request != null && status / 100 == 2) {
-            request.onSuccess().accept(body.toString());
-        }
-        return status;
-    }
-
-    private void readBody(int length, int id, StringBuilder kept) throws IOException, InterruptedException {
-        boolean isWanted = pending.containsKey(id) && pending.get(id).method().equals("POST");
+    private void readBody(int length, @Nullable StringBuilder outline) throws IOException, InterruptedException {
         for (int remaining = length; remaining > 0; remaining -= BUFFER_BYTES) {
             int count = Math.min(remaining, BUFFER_BYTES);
             in.readFully(buffer, 0, count);
-            if (isWanted && kept.length() < KEPT_BODY_BYTES) {
-                kept.append(new String(buffer, 0, count, ISO_8859_1));
+            if (outline != null) {
+                appendOutline(new String(buffer, 0, count, ISO_8859_1), outline);
             }
             if (style.pace() == Pace.SLOW) {
                 Thread.sleep((long) SLOW_STEP_MILLIS * count / BUFFER_BYTES);
             }
+            occupyLink(count);
+        }
+    }
+
+    /** Cuts the text at its quotation marks, and omits each piece that is too long. */
+    private void appendOutline(String text, StringBuilder outline) {
+        for (int start = 0; start < text.length(); ) {
+            int quote = text.indexOf('"', start);
+            int end = quote < 0 ? text.length() : quote;
+            if (stringBytes + end - start <= OUTLINED_STRING_BYTES) {
+                outline.append(text, start, end);
+            } else if (stringBytes <= OUTLINED_STRING_BYTES) {
+                outline.setLength(Math.max(0, outline.length() - stringBytes));
+            }
+            stringBytes = quote < 0 ? stringBytes + end - start : 0;
+            outline.append(quote < 0 ? "" : "\"");
+            start = end + 1;
         }
     }
 

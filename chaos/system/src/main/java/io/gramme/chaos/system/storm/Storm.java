@@ -1,6 +1,5 @@
 package io.gramme.chaos.system.storm;
 
-import io.gramme.client.transport.RawRequest;
 import io.gramme.testkit.Await;
 import io.gramme.testkit.RealNode;
 import io.gramme.testkit.load.Threads;
@@ -12,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -29,6 +27,7 @@ import java.util.stream.Collectors;
 final class Storm {
     private static final int MAX_LIVE_PERCENT = 80;
     private static final int SAMPLE_MILLIS = 500;
+    private static final int PROBE_MILLIS = 100;
     private static final Pattern FULL_COLLECTION = Pattern.compile("Pause Full .*->(\\d+)M\\(");
     private static final Pattern FAULT = Pattern.compile("OutOf\\w*MemoryError|failed unexpectedly|\\bERROR\\b");
     private static final String DIRECT_GAUGE = "jvm_buffer_pool_used_bytes{pool=\"direct\"";
@@ -40,7 +39,9 @@ final class Storm {
     private final Set<String> violations = new ConcurrentSkipListSet<>();
     private final LongAccumulator liveMib = new LongAccumulator(Math::max, 0);
     private final LongAccumulator directBytes = new LongAccumulator(Math::max, 0);
+    private final LongAccumulator probeMillis = new LongAccumulator(Math::max, 0);
     private volatile boolean isOver;
+    private volatile boolean hasRecovered;
     private String aftermath = "";
 
     Storm(StormCluster cluster, Workload workload) {
@@ -49,17 +50,28 @@ final class Storm {
         this.clients = new Clients(cluster, workload);
     }
 
-    /** Returns the violations. */
-    Set<String> run(Mix mix, Duration length, Duration recovery) throws IOException, InterruptedException {
+    /**
+     * Returns the violations.
+     *
+     * @param liveness the time in which {@code /health/live} must respond, from the first connection to the recovery
+     */
+    Set<String> run(Mix mix, Duration length, Duration recovery, Duration liveness)
+            throws IOException, InterruptedException {
         List<Integer> earlierCollections = new ArrayList<>();
         for (RealNode node : cluster.nodes.nodes()) {
             earlierCollections.add(fullCollections(node).size());
         }
-        blow(mix, length);
+        List<CompletableFuture<Void>> probes = cluster.nodes.nodes().stream()
+                .map(node -> Threads.start("probe", () -> probe(node, liveness)))
+                .toList();
         try {
+            blow(mix, length);
             checkRecovery(recovery);
         } catch (AssertionError violation) {
             violations.add(String.valueOf(violation.getMessage()));
+        } finally {
+            hasRecovered = true;
+            probes.forEach(CompletableFuture::join);
         }
         for (RealNode node : cluster.nodes.nodes()) {
             checkLogs(node, earlierCollections.get(node.number() - 1));
@@ -84,6 +96,15 @@ final class Storm {
             isOver = true;
             samplers.forEach(sampler -> sampler.cancel(false));
             clients.stop();
+        }
+    }
+
+    private void probe(RealNode node, Duration timeout) {
+        while (!hasRecovered) {
+            long startNanos = System.nanoTime();
+            cluster.probe(node, timeout).ifPresent(violations::add);
+            probeMillis.accumulate((System.nanoTime() - startNanos) / 1_000_000);
+            Threads.sleep(PROBE_MILLIS);
         }
     }
 
@@ -115,14 +136,13 @@ final class Storm {
 
     private void checkRecovery(Duration limit) {
         long startNanos = System.nanoTime();
-        RawRequest put = new RawRequest("PUT", "/v1/kv/sized/probe?timeout=1s", Map.of(), new byte[1]);
-        cluster.nodes.nodes().forEach(node -> cluster.await(node, put, StormCluster.TIMEOUT, status -> status == 204));
+        cluster.awaitPuts();
         long millis = (System.nanoTime() - startNanos) / 1_000_000;
         if (millis > limit.toMillis()) {
             violations.add("small puts succeeded only after " + millis + " ms");
         }
         aftermath = "; puts after " + millis + " ms";
-        aftermath += "; " + workload.verify() + " writes read back";
+        aftermath += "; " + workload.verify(cluster) + " writes read back";
         for (RealNode node : cluster.nodes.nodes()) {
             Await.until(node.name() + " still has reserved memory", StormCluster.TIMEOUT, 200, () -> reserved(node));
         }
@@ -165,7 +185,13 @@ final class Storm {
     }
 
     String summary() {
-        return "%s; live heap %d of %d MiB; direct %d MiB%s"
-                .formatted(clients.statuses, liveMib.get(), cluster.heapMib, directBytes.get() >> 20, aftermath);
+        return "%s; live heap %d of %d MiB; direct %d MiB; slowest probe %d ms%s"
+                .formatted(
+                        clients.statuses,
+                        liveMib.get(),
+                        cluster.heapMib,
+                        directBytes.get() >> 20,
+                        probeMillis.get(),
+                        aftermath);
     }
 }

@@ -11,6 +11,7 @@ import io.gramme.testkit.measure.NodeUsage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Three nodes with the JVM flags that the launcher chooses for a memory limit. */
+/** Nodes with the JVM flags that the launcher chooses for a memory limit. */
 final class StormCluster implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int RETRY_MILLIS = 100;
@@ -40,37 +41,43 @@ final class StormCluster implements AutoCloseable {
     private static final Pattern FLAG_LINES = Pattern.compile("(?s)rest=\\$\\(\\(memory.*?\\$_flags\"\n");
 
     final RealCluster nodes;
-    final int maxValueBytes;
     final int heapMib;
-    private final Setup setup;
+    final Setup setup;
     private final Semaphore tlsPermits = new Semaphore(2);
     private Optional<SSLSocketFactory> tls = Optional.empty();
 
-    record Setup(int memoryMib, boolean hasTls) {
+    record Setup(int nodes, int memoryMib, boolean hasTls) {
+        /** The largest values need a heap of 512 MiB, which the launcher chooses from 1 GiB on. */
+        int maxValueBytes() {
+            return memoryMib >= 1024 ? Mix.LARGEST : 1 << 20;
+        }
+
         @Override
         public String toString() {
-            return memoryMib + " MiB" + (hasTls ? ", TLS" : "");
+            return nodes + " x " + memoryMib + " MiB" + (hasTls ? ", TLS" : "");
         }
     }
 
-    StormCluster(Setup setup, CommandOptions options) throws IOException, InterruptedException {
-        boolean isRelease = !options.text("build").isEmpty();
-        String flags = flags(isRelease ? options.distribution("build").resolve("bin/gramme") : launcher(), setup);
-        List<String> jvm = new ArrayList<>(List.of((flags + " " + options.text("jvm")).split(" +")));
+    /** @param build an unpacked distribution, or nothing for the classes of this source tree */
+    StormCluster(Setup setup, Optional<Path> build, String jvmFlags) throws IOException, InterruptedException {
+        String flags = flags(build.map(home -> home.resolve("bin/gramme")).orElseGet(StormCluster::launcher), setup);
+        List<String> jvm = new ArrayList<>(List.of((flags + " " + jvmFlags).split(" +")));
         jvm.addAll(List.of(NodeUsage.GC_LOG_OPTION, "-XX:+StartAttachListener"));
         this.setup = setup;
         this.heapMib = Integer.parseInt(flags.replaceAll(".*-Xmx(\\d+)m.*", "$1"));
-        // The largest values need a heap of 512 MiB.
-        this.maxValueBytes = heapMib >= 512 ? Mix.LARGEST : 1 << 20;
         this.nodes = RealCluster.builder()
+                .nodes(setup.nodes)
                 .jvm(jvm)
                 .set("node.shards", "2")
                 .set("storage.maxHeadroom", "1GiB")
-                .set("limits.maxValue", maxValueBytes + "B")
+                .set("limits.maxValue", setup.maxValueBytes() + "B")
                 .create();
-        if (isRelease) {
-            nodes.nodes().forEach(node -> node.release(options.distribution("build")));
-        }
+        build.ifPresent(home -> nodes.nodes().forEach(node -> node.release(home)));
+    }
+
+    /** Returns the distribution that the option {@code --build} names. */
+    static Optional<Path> build(CommandOptions options) {
+        return options.text("build").isEmpty() ? Optional.empty() : Optional.of(options.distribution("build"));
     }
 
     private static Path launcher() {
@@ -100,7 +107,7 @@ final class StormCluster implements AutoCloseable {
         nodes.enableStrongKeys();
     }
 
-    /** The storm and the peers use TLS, while the checks keep using plain HTTP. */
+    /** The peers use TLS, and each client may choose. The checks keep using plain HTTP. */
     private void enableTls() throws IOException, InterruptedException, GeneralSecurityException {
         Path file = nodes.directory().resolve("node.p12");
         List<String> keytool = new ArrayList<>();
@@ -131,20 +138,44 @@ final class StormCluster implements AutoCloseable {
                 + "-----\n";
     }
 
-    Socket newSocket() {
-        return setup.hasTls ? new TlsSocket(tlsPermits) : new Socket();
+    Socket newSocket(boolean hasTls) {
+        return hasTls ? new TlsSocket(tlsPermits) : new Socket();
     }
 
-    Connection connect(Socket socket, int node, Mix.Style style) throws IOException {
-        int port = nodes.node(node).data().getPort();
-        socket.connect(new InetSocketAddress(nodes.node(node).data().getHost(), port));
+    /** Returns the node with this number, or a client's node among {@link Mix#ALL_NODES}. */
+    RealNode nodeOf(int number, int client) {
+        return nodes.node(number == Mix.ALL_NODES ? 1 + client % setup.nodes : number);
+    }
+
+    Connection connect(Socket socket, URI address, Mix.Style style) throws IOException {
+        socket.connect(new InetSocketAddress(address.getHost(), address.getPort()), socket.getSoTimeout());
         return socket instanceof TlsSocket secured
                 ? secured.secure(tls.orElseThrow(), style)
                 : new Connection(socket.getInputStream(), socket.getOutputStream(), style);
     }
 
-    void require(String method, String target, List<ByteBuffer> body) {
-        await(method, target, body, status -> status / 100 == 2);
+    /** Asks for {@code /health/live} on a new connection, as an orchestrator does, and returns the failure. */
+    Optional<String> probe(RealNode node, Duration timeout) {
+        try (Socket socket = new Socket()) {
+            socket.setSoTimeout((int) timeout.toMillis());
+            Connection connection = connect(socket, node.admin(), Mix.Style.PLAIN);
+            connection.send(Request.get("/health/live", Map.of()));
+            connection.flush();
+            int status = connection.receive(false).status();
+            return status == 200 ? Optional.empty() : Optional.of(node.name() + "'s /health/live returned " + status);
+        } catch (IOException | InterruptedException e) {
+            return Optional.of(node.name() + "'s /health/live failed with " + e);
+        }
+    }
+
+    /** Waits until every node accepts a small put. */
+    void awaitPuts() {
+        RawRequest put = new RawRequest("PUT", "/v1/kv/sized/probe?timeout=1s", Map.of(), new byte[1]);
+        nodes.nodes().forEach(node -> await(node, put, TIMEOUT, status -> status == 204));
+    }
+
+    RawAnswer require(String method, String target, List<ByteBuffer> body) {
+        return await(method, target, body, status -> status / 100 == 2);
     }
 
     void delete(String path, String context) {

@@ -10,9 +10,9 @@ import io.gramme.client.transport.RawRequest;
 import io.gramme.testkit.RealNode;
 import io.gramme.testkit.load.Responses;
 import io.gramme.testkit.load.Threads;
-import io.gramme.testkit.measure.CommandOptions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -37,8 +37,8 @@ class LargeKeyIT {
     }
 
     private static void check(int memoryMib, int siblingsPerNode) throws Exception {
-        CommandOptions options = new CommandOptions("build= jvm=-XX:TieredStopAtLevel=1", List.of());
-        try (StormCluster cluster = new StormCluster(new StormCluster.Setup(memoryMib, false), options)) {
+        StormCluster.Setup setup = new StormCluster.Setup(3, memoryMib, false);
+        try (StormCluster cluster = new StormCluster(setup, Optional.empty(), "-XX:TieredStopAtLevel=1")) {
             cluster.start();
             for (RealNode node : cluster.nodes.nodes()) {
                 cluster.nodes.killAll();

@@ -12,7 +12,8 @@ class StormIT {
     @Test
     @Timeout(600)
     void smallNodesSurviveStormsAndLoseNoWrite() throws Exception {
-        String options = "--seeds 0,4,32 --seconds 3 --recovery-seconds 300 --jvm -XX:TieredStopAtLevel=1";
+        String options = "--seeds 0,4,32 --seconds 3 --recovery-seconds 300 --live-seconds 300"
+                + " --jvm -XX:TieredStopAtLevel=1";
         assertThat(new StormMain(options.split(" ")).run()).isEmpty();
     }
 }
