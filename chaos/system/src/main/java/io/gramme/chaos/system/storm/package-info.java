@@ -1,2 +1,5 @@
-/** Overloads three real nodes with seeded mixes of requests. Each client connection has its own thread. */
+/**
+ * Seeded loads on real nodes. {@link io.gramme.chaos.system.storm.StormMain} overloads them, and {@link
+ * io.gramme.chaos.system.storm.CompareMain} compares builds under honest work. Each client has its own thread.
+ */
 package io.gramme.chaos.system.storm;
