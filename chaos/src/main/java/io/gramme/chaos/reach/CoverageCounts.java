@@ -49,7 +49,7 @@ public final class CoverageCounts {
 
     /** The counts of the events that have occurred. */
     public synchronized Map<CoverageEvent, Long> snapshot() {
-        return Map.copyOf(counts);
+        return new EnumMap<>(counts);
     }
 
     /** Adds the counts of another run. */
