@@ -92,6 +92,11 @@ public final class FakeNode implements AutoCloseable {
         return this;
     }
 
+    /** Responds with 200 to the requests whose query has this parameter, instead of as {@link #on} has set. */
+    public FakeNode onQuery(String line, String parameter, String body) {
+        return on(line + "?" + parameter, 200, Map.of(), body);
+    }
+
     /** Queues a response for a later request. The last one repeats until {@link #on} replaces it. */
     public FakeNode enqueue(String line, int status, Map<String, String> headers, String body) {
         synchronized (requests) {
@@ -118,6 +123,9 @@ public final class FakeNode implements AutoCloseable {
                         otherParameters.isEmpty() ? line : line + "?" + otherParameters, headers, body, targetNode));
             }
             reply = replies.getOrDefault(line, new Reply(404, Map.of(), "{\"type\":\"x/no-such-route\"}"));
+            for (String parameter : query.split("&", -1)) {
+                reply = replies.getOrDefault(line + "?" + parameter, reply);
+            }
             if (queuedReplies.containsKey(line) && !queuedReplies.get(line).isEmpty()) {
                 replies.put(line, queuedReplies.get(line).remove());
             }

@@ -9,6 +9,7 @@ import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ShellQuoting;
 import io.gramme.cli.command.ShutdownHook;
 import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
@@ -25,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -145,11 +147,8 @@ public final class ExportCommand implements Callable<Integer> {
         if (Files.exists(output.target()) && !cli.yes) {
             throw new CommandFailure(ExitCodes.ERROR, file + " already exists", "use -y to overwrite it");
         }
-        if (Files.isRegularFile(output.target()) && Files.size(output.target()) > 0 && isUnknownBucket()) {
-            throw new CommandFailure(
-                    ExitCodes.NOT_FOUND,
-                    "the bucket " + bucket + " has neither keys nor settings, so " + file + " is unchanged",
-                    "check the bucket's name; to get an empty export, delete the file first");
+        if (Files.isRegularFile(output.target()) && Files.size(output.target()) > 0) {
+            refuseToEmptyFile();
         }
         inspectBucket();
         if (!saved.isEmpty() && Boolean.parseBoolean(saved.getProperty("withItems")) != withItems) {
@@ -179,23 +178,43 @@ public final class ExportCommand implements Callable<Integer> {
         return reportResult();
     }
 
-    /** Whether the bucket has no settings and no keys of any kind, as if its name were misspelt. */
-    private boolean isUnknownBucket() {
+    /** A misspelt name or filter selects nothing, so only an empty bucket with settings replaces a file with nothing. */
+    private void refuseToEmptyFile() {
+        if (mayHaveKeys(prefix, !onlyStrong, !noItems)) {
+            return;
+        }
+        String filter = (prefix == null ? "" : ShellQuoting.formatOption("--prefix", prefix))
+                + (onlyStrong ? " --strong" : noItems ? " --no-items" : "");
+        boolean hasOtherKeys = !filter.isEmpty() && mayHaveKeys(null, true, true);
+        if (hasOtherKeys || !hasSettings()) {
+            String problem = hasOtherKeys ? " has no key that matches" + filter : " has neither keys nor settings";
+            throw new CommandFailure(
+                    ExitCodes.NOT_FOUND,
+                    "the bucket " + bucket + problem + ", so " + file + " is unchanged",
+                    "check the bucket's name and the options; to get an empty export, delete the file first");
+        }
+    }
+
+    /** @param withOthers whether items and strong keys count */
+    private boolean mayHaveKeys(@Nullable String keyPrefix, boolean withPlain, boolean withOthers) {
+        Predicate<Pager.Scope> mayHaveKeys = scope -> {
+            Pager pager = Pager.ofKeys(cli, bucket, keyPrefix, false, scope);
+            return pager.findsKey() || !pager.isCoverageFull();
+        };
         try {
-            Pager.Scope plain = ItemsProbe.supportsItems(cli, bucket) ? Pager.Scope.PLAIN_AND_ITEMS : Pager.Scope.PLAIN;
-            for (Pager.Scope scope : List.of(plain, Pager.Scope.STRONG_IF_SUPPORTED)) {
-                Pager pager = Pager.ofKeys(cli, bucket, null, false, scope);
-                if (pager.findsKey() || !pager.isCoverageFull()) {
-                    return false;
-                }
-            }
+            boolean hasItems = withOthers && ItemsProbe.supportsItems(cli, bucket);
+            return (withPlain && mayHaveKeys.test(hasItems ? Pager.Scope.PLAIN_AND_ITEMS : Pager.Scope.PLAIN))
+                    || (withOthers && mayHaveKeys.test(Pager.Scope.STRONG_IF_SUPPORTED));
         } catch (CommandFailure failure) {
             // The export reports the failure if it needs these keys.
-            return false;
+            return true;
         }
+    }
+
+    private boolean hasSettings() {
         CliResponse settings = cli.send(CliRequest.get(DocumentSupport.settingsPath(bucket)));
         ObjectNode values = settings.isSuccess() && settings.json() instanceof ObjectNode json ? json : Json.object();
-        return values.remove(List.of("bucket", "bucketBase64", "n"))
+        return !values.remove(List.of("bucket", "bucketBase64", "n"))
                 .valueStream()
                 .allMatch(JsonNode::isNull);
     }

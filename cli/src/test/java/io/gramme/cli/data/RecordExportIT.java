@@ -243,7 +243,7 @@ class RecordExportIT {
     }
 
     @Test
-    void emptiesAFileOnlyForABucketThatHasKeysOrSettings() throws IOException {
+    void emptiesAFileOnlyForAnEmptyBucketThatHasSettings() throws IOException {
         Path file = Files.writeString(dir.resolve("out.csv"), "old");
         givenKeys();
         node.on("GET /v1/buckets/b", 200, Map.of(), expand("{`bucket`:`b`,`n`:3,`ttl`:null}"));
@@ -253,14 +253,31 @@ class RecordExportIT {
         assertThat(refused.code()).isEqualTo(ExitCodes.NOT_FOUND);
 
         node.on("GET /v1/strong/b", 200, Map.of(), expand("{`keys`:[{`key`:`s`}]}"));
-        assertThat(export(file.toString(), "-y").code()).isZero();
-        assertThat(file).isEmptyFile();
+        assertThat(export(file.toString(), "-y").err()).contains("has no key that matches --no-items");
+        assertThat(file).hasContent("old");
 
-        Files.writeString(file, "old");
         node.on("GET /v1/strong/b", 200, Map.of(), expand("{`keys`:[]}"));
         node.on("GET /v1/buckets/b", 200, Map.of(), expand("{`bucket`:`b`,`n`:3,`ttl`:`1h`}"));
         assertThat(export(file.toString(), "-y").code()).isZero();
         assertThat(file).isEmptyFile();
+    }
+
+    @Test
+    void aPrefixThatMatchesNothingLeavesTheFileUnchanged() throws IOException {
+        Path file = Files.writeString(dir.resolve("out.csv"), "old");
+        node.on("GET /v1/buckets/b", 200, Map.of(), expand("{`ttl`:`1h`}"));
+        givenKeys(entry("a", "1"));
+        node.onQuery(LIST, "prefix=x", expand("{`keys`:[]}"));
+
+        Result refused = export(file.toString(), "-y", "--prefix=x");
+
+        assertThat(file).hasContent("old");
+        assertThat(refused.err()).contains("--prefix x", "is unchanged");
+        assertThat(refused.code()).isEqualTo(ExitCodes.NOT_FOUND);
+        assertThat(export(dir.resolve("new.csv").toString(), "--prefix=x").code())
+                .isZero();
+        assertThat(export(file.toString(), "-y", "--prefix=a").code()).isZero();
+        assertThat(file).content().contains("_value");
     }
 
     @ParameterizedTest
