@@ -5,6 +5,7 @@ import static io.gramme.cli.WrittenBackup.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.cli.InProcessCli.Result;
+import io.gramme.cli.local.SavedBackup;
 import io.gramme.cli.output.Json;
 import java.io.IOException;
 import java.time.Duration;
@@ -12,6 +13,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How an interrupted restore continues, on the same machine or on another. */
 class ResumeRestoreIT extends FakeNodeRestore {
@@ -232,5 +235,95 @@ class ResumeRestoreIT extends FakeNodeRestore {
                 + session(NOW + 700_000) + "]}");
 
         assertThat(restore(arguments).err()).contains("spared: 1, unchanged: 1", "conflict: b/renewed");
+    }
+
+    /** Leaves the note of a restore of the keys k and deleted, of which the target then has k. */
+    private String interruptRestore(long writtenMillis) throws IOException {
+        backup.commit(BEFORE, value("saved", "k", "old"), value("saved", "deleted", "old"));
+        on("POST /v1/batch", "{'results':[{'status':412},{'status':412}]}");
+        String arguments = "saved --into b -y --at " + BEFORE;
+        restore(arguments);
+        setTime(NOW + Duration.ofHours(2).toMillis());
+        setLiveKeys("{'key':'k','siblings':[" + restored("old", writtenMillis) + "]},{'key':'other','siblings':["
+                + sibling("of a client", NOW + Duration.ofHours(1).toMillis()) + "]}");
+        on("POST /v1/batch", "{'results':[{'status':204}]}");
+        return arguments;
+    }
+
+    @Test
+    void aRepeatedCommandRevivesNoKeyAfterAnotherMachineHasContinuedTheRestore() throws IOException {
+        Result refused = restore(interruptRestore(NOW + Duration.ofHours(1).toMillis()));
+
+        assertThat(refused.code()).as("%s", refused).isOne();
+        assertThat(refused.err()).contains("another run has continued", "may have been deleted");
+        assertThat(bodies("POST /v1/batch")).hasSize(1);
+        assertThat(followOnAnotherMachine(commandAfter("even if they were deleted", refused))
+                        .out())
+                .contains("keys written: 1");
+    }
+
+    @Test
+    void aRepeatedCommandContinuesItsOwnRestoreAlthoughClientsHaveWrittenSince() throws IOException {
+        Result resumed = restore(interruptRestore(NOW));
+
+        assertThat(resumed.out()).as("%s", resumed).contains("keys written: 1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"lww, true", "merge, true", "lww, false"})
+    void theCommandThatKeepsExistingKeysHidesNoneOfTheirSiblings(String setting, boolean hasSiblings)
+            throws IOException {
+        backup.settings("saved", "{'siblings':'" + setting + "','ttl':'1h'}");
+        backup.commit(BEFORE, value("saved", "k", "old"));
+        on("GET /v1/buckets/b", "{'r':1}");
+        setLiveKeys("{'key':'cart','siblings':[{'text':'apples'}" + (hasSiblings ? ",{'text':'pears'}" : "") + "]}");
+        node.onQuery("GET /v1/kv/b", "prefix=k", "{\"keys\":[]}");
+        on("POST /v1/batch", "{'results':[{'status':204}]}");
+        on("PUT /v1/buckets/b", "{}");
+
+        Result result = followOnAnotherMachine(
+                commandAfter("saved settings", restore("saved --prefix k --into b --latest -y")));
+
+        assertThat(result.code()).as("%s", result).isZero();
+        String settings = bodies("PUT /v1/buckets/b").get(0);
+        assertThat(settings).contains("1h");
+        assertThat(settings.contains(setting)).isEqualTo(!hasSiblings);
+        assertThat(result.err().contains("gramme bucket set b siblings=" + setting))
+                .isEqualTo(hasSiblings);
+        assertThat(result.err()).contains("! the saved settings replace those of b: {\"r\":1}");
+    }
+
+    @Test
+    void aConflictFirstOffersTheCommandThatKeepsTheKey() throws IOException {
+        backup.commit(BEFORE, value("b", "bob", "old"));
+        on("POST /v1/batch", "{'results':[{'status':412}]}");
+        Result conflict = restore("--all --latest -y");
+        setLiveKeys("{'key':'bob','siblings':[{'text':'of a client'}]}");
+
+        Result kept = followOnAnotherMachine(commandAfter("as they are now", conflict));
+
+        assertThat(kept.code()).as("%s", kept).isZero();
+        assertThat(kept.err()).contains("are kept (1)");
+    }
+
+    @Test
+    void thePrintedCommandNamesTheLocationAndKeyFileThatThisMachineHasSaved() throws IOException {
+        backup.commit(BEFORE, value("b", "k", "old"));
+        SavedBackup.of("ours")
+                .save(
+                        Map.of(
+                                "location",
+                                backup.location.toString(),
+                                "key-file",
+                                backup.keyFile.toString(),
+                                "keep",
+                                "1d"),
+                        List.of());
+        on("POST /v1/batch", "{'results':[{'status':204}]}");
+        Result first = InProcessCli.run(ShellWords.of("backup restore --all --latest -y -e " + node.address()));
+
+        Result resumed = followOnAnotherMachine(commandAfter("resume it with", first));
+
+        assertThat(resumed.code()).as("%s", resumed).isZero();
     }
 }

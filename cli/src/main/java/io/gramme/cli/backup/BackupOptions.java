@@ -43,6 +43,9 @@ final class BackupOptions {
     @Mixin
     StoreOptions store = new StoreOptions();
 
+    /** The given and the saved settings with which the backup was opened. */
+    private Map<String, String> settings = Map.of();
+
     /** Work on an open backup. */
     @FunctionalInterface
     interface Task<T> {
@@ -57,8 +60,7 @@ final class BackupOptions {
     <T> T withRepository(CliContext cli, Duration defaultTimeout, Task<T> task) {
         KeyFile.requireNotInTlsOption(cli);
         Map<String, String> given = store.given(from);
-        Map<String, String> settings =
-                StoreOptions.merge(given, from == null ? savedForCluster(cli) : savedFor(given, SavedBackup.all()));
+        settings = StoreOptions.merge(given, from == null ? savedForCluster(cli) : savedFor(given, SavedBackup.all()));
         StoreOptions.require(settings, LOCATION, "--from LOCATION");
         Path keyFile = Path.of(StoreOptions.require(settings, KEY_FILE, "--key-file"));
         ExecutorService downloads = newDownloadPool();
@@ -70,6 +72,11 @@ final class BackupOptions {
         } finally {
             downloads.shutdownNow();
         }
+    }
+
+    /** The options with which a machine without saved settings opens the same backup, each after a space. */
+    String toCliArguments() {
+        return StoreOptions.toCliArguments(settings);
     }
 
     boolean isAnyGiven() {

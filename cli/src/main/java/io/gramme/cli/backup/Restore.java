@@ -17,6 +17,7 @@ import io.gramme.cli.importer.ScratchTable;
 import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * writes the keys while it plans them.
  */
 final class Restore {
-    private static final long NOTE_REFRESH_MILLIS = Duration.ofMinutes(1).toMillis();
+    private static final long HISTORY_REFRESH_MILLIS = Duration.ofMinutes(1).toMillis();
     private static final long NOTABLE_LAG_MILLIS = 10_000;
 
     /** A smaller plan takes no noticeable time, so it is shown before the first write. */
@@ -66,7 +67,7 @@ final class Restore {
     /** The refusal of a target that is not empty, which may turn out to lack only the tokens. */
     private @Nullable CommandFailure notEmpty;
 
-    private long noteDueMillis;
+    private long historyDueMillis;
     private long savedEntries;
     private boolean hasSavedStrongKeys;
 
@@ -193,6 +194,7 @@ final class Restore {
         return cli.yes
                 && !command.dryRun
                 && !command.inPlace
+                && !note.isImplicit
                 && notEmpty == null
                 && (!hasSavedStrongKeys || cluster.hasStrongKeys());
     }
@@ -250,7 +252,8 @@ final class Restore {
         String target = command.targetOf(bucket);
         boolean mustBeEmpty = !command.inPlace && !note.isResuming;
         Predicate<KeyId> isSelected = selection.keyFilter();
-        cluster.list(target, mustBeEmpty ? null : selection.commonPrefix(), !command.noStrong, (key, line) -> {
+        String prefix = mustBeEmpty || settings.hidesSiblingsOf(target) ? null : selection.commonPrefix();
+        cluster.list(target, prefix, !command.noStrong, (key, line) -> {
             if (mustBeEmpty && notEmpty == null) {
                 notEmpty = refusal(
                         "the bucket " + target + " is not empty: it has " + LiveCluster.describe(key),
@@ -262,6 +265,10 @@ final class Restore {
                 if (!command.tokens) {
                     throw notEmpty;
                 }
+            }
+            if (settings.hidesSiblingsOf(target)
+                    && StoredValue.parseLine(line).path("siblings").size() > 1) {
+                settings.keepSiblingsOf(key);
             }
             KeyId saved = key.withBucket(bucket).toId();
             if (isSelected.test(saved)) {
@@ -276,6 +283,13 @@ final class Restore {
             throw refusal(
                     "the backup has strong keys, which are not enabled in this cluster",
                     "gramme cluster enable strong, or leave them out with --no-strong");
+        }
+        long missingKeys = plan.count(RestoreAction.CREATE);
+        if (note.isImplicit && !command.inPlace && missingKeys > 0 && plan.lastRestoredMillis > note.lastWriteMillis) {
+            throw refusal(
+                    "another run has continued this restore, so the keys that the target lacks (" + missingKeys
+                            + ") may have been deleted since",
+                    "to restore them even if they were deleted: " + resume);
         }
         ObjectNode counts = plan.counts();
         boolean isEmpty = plan.refusedKeys == 0 && counts.valueStream().allMatch(count -> count.asLong() == 0);
@@ -371,7 +385,8 @@ final class Restore {
         console.note("if the restore is interrupted, resume it with: " + resume);
         long writingSinceMillis = cluster.timeMillis();
         Conflicts conflicts;
-        try {
+        Closeable refreshes = note.keepSaved(cluster::estimateMillis);
+        try (refreshes) {
             conflicts = write(plan, report, writingSinceMillis);
         } finally {
             long endMillis = cluster.timeOrEstimateMillis();
@@ -410,19 +425,21 @@ final class Restore {
         } else if (note.keepsKeys) {
             return "to keep these keys as they are now, run " + resume;
         }
-        return "stop the writers of these keys, " + (command.inPlace ? "resolve any oversized ones" : "delete the keys")
-                + " and run " + resume;
+        return command.inPlace
+                ? "stop the writers of these keys, resolve any oversized ones and run " + resume
+                : "to keep these keys as they are now: " + addMissing
+                        + "\nto discard their present values, stop their writers, delete the keys and run " + resume;
     }
 
     /** @param oversizedKeys those that another run could not restore either */
     private record Conflicts(long keys, long oversizedKeys) {}
 
     private Conflicts write(RestorePlan plan, ObjectNode report, long sinceMillis) throws IOException {
-        refreshNotes(sinceMillis);
+        refreshHistory(sinceMillis);
         settings.execute();
         indexes.execute();
         RestoreWriter.Sender sender = (turn, operations) -> {
-            refreshNotes(sinceMillis);
+            refreshHistory(sinceMillis);
             return cluster.batchNodes().send(turn, operations);
         };
         long plannedKeys = plan.changedKeys;
@@ -442,13 +459,12 @@ final class Restore {
         }
     }
 
-    /** Keeps the notes valid in case the process is killed. The writer's threads call it too. */
-    private synchronized void refreshNotes(long sinceMillis) {
+    /** Keeps the history valid in case the process is killed. The writer's threads call it too. */
+    private synchronized void refreshHistory(long sinceMillis) {
         long nowMillis = cluster.estimateMillis();
-        if (nowMillis >= noteDueMillis) {
-            noteDueMillis = nowMillis + NOTE_REFRESH_MILLIS;
-            note.save(nowMillis);
-            remember(sinceMillis, noteDueMillis + NOTE_REFRESH_MILLIS);
+        if (nowMillis >= historyDueMillis) {
+            historyDueMillis = nowMillis + HISTORY_REFRESH_MILLIS;
+            remember(sinceMillis, historyDueMillis + HISTORY_REFRESH_MILLIS);
         }
     }
 

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
@@ -177,10 +176,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private String connectionOptions() {
-        List<String> ofBackup = CommandSpec.forAnnotatedObject(new BackupOptions()).options().stream()
-                .map(OptionSpec::longestName)
-                .toList();
-        return formatOptions(ofBackup) + formatOptions(CLUSTER_OPTIONS);
+        return backup.toCliArguments() + formatOptions(CLUSTER_OPTIONS);
     }
 
     /** Those of the named options that this command has. */

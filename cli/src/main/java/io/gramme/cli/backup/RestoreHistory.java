@@ -15,7 +15,7 @@ final class RestoreHistory {
     private static final int ENTRY_FIELDS = 6;
 
     /** How far the nodes' clocks may differ. */
-    private static final long SKEW_MILLIS = 2_000;
+    static final long SKEW_MILLIS = 2_000;
 
     /**
      * A run that wrote the state of {@code atMillis} between two later cluster times.

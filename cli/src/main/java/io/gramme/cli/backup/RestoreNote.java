@@ -1,15 +1,23 @@
 package io.gramme.cli.backup;
 
+import io.gramme.cli.api.Await;
 import io.gramme.cli.data.ResumeCheckpoint;
 import io.gramme.cli.output.Console;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Properties;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a repeated command resume on the same machine, without a {@link ResumeToken}. A rerun computes the differences
- * again, so the note only admits a target that is no longer empty, and remembers how the first run began.
+ * again, so the note only admits a target that is no longer empty, and remembers how the first run began. It
+ * also records when this machine stopped writing, which reveals that another one has continued the restore.
  */
 final class RestoreNote {
     /**
@@ -18,7 +26,19 @@ final class RestoreNote {
      */
     private static final long RESUME_MILLIS = Duration.ofDays(1).toMillis();
 
+    private static final long REFRESH_MILLIS = 250;
+
+    /** Release 0.7.0 refreshed a note once a minute, and its requests took up to 30 seconds. */
+    private static final long OLDER_REFRESH_MILLIS = 90_000;
+
     final boolean isResuming;
+
+    /** Whether only the note, and no token, admits a target that is not empty. */
+    final boolean isImplicit;
+
+    /** The time after which the earlier runs on this machine wrote nothing. */
+    final long lastWriteMillis;
+
     final boolean keepsKeys;
     final long firstRunMillis;
     private final ResumeCheckpoint checkpoint;
@@ -30,6 +50,10 @@ final class RestoreNote {
         long startedMillis = token == null ? millisOf(saved, "started") : token.startMillis();
         boolean isRecent = nowMillis - Math.max(startedMillis, millisOf(saved, "lastRun")) < RESUME_MILLIS;
         isResuming = startedMillis > 0 && (isRecent || token != null);
+        isImplicit = isResuming && token == null;
+        lastWriteMillis = millisOf(saved, "lastRun")
+                + (saved.containsKey("refreshMillis") ? millisOf(saved, "refreshMillis") : OLDER_REFRESH_MILLIS)
+                + RestoreHistory.SKEW_MILLIS;
         keepsKeys =
                 token == null ? isResuming && Boolean.parseBoolean(saved.getProperty("keepsKeys")) : token.keepsKeys();
         firstRunMillis = isResuming ? startedMillis : nowMillis;
@@ -50,10 +74,24 @@ final class RestoreNote {
         return text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
     }
 
-    void save(long nowMillis) {
+    /** Saves the note, and again at short intervals until the result is closed, in case the process is killed. */
+    Closeable keepSaved(LongSupplier nowMillis) {
+        save(nowMillis.getAsLong());
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        Future<?> refreshes = timer.scheduleWithFixedDelay(
+                () -> save(nowMillis.getAsLong()), REFRESH_MILLIS, REFRESH_MILLIS, TimeUnit.MILLISECONDS);
+        return () -> {
+            refreshes.cancel(false);
+            Await.result(timer.submit(timer::shutdown));
+            save(nowMillis.getAsLong());
+        };
+    }
+
+    private void save(long nowMillis) {
         Properties note = new Properties();
         note.setProperty("started", Long.toString(firstRunMillis));
         note.setProperty("lastRun", Long.toString(nowMillis));
+        note.setProperty("refreshMillis", Long.toString(REFRESH_MILLIS));
         note.setProperty("keepsKeys", Boolean.toString(keepsKeys));
         checkpoint.save(note);
     }

@@ -64,6 +64,9 @@ final class RestorePlan implements Closeable {
     long changedKeys;
     long changedStrongKeys;
 
+    /** The time of the last write among the target's keys that have their saved state. */
+    long lastRestoredMillis;
+
     /** The keys whose conflict is known before any write. */
     long refusedKeys;
 
@@ -108,6 +111,9 @@ final class RestorePlan implements Closeable {
         if (overwrites && StoredValue.mayExceed(live, rules.maxRecordBytes)) {
             refuse(key, "its live siblings exceed the largest record, so it is left as it is; run gramme resolve");
             return;
+        }
+        if (action == RestoreAction.KEEP) {
+            lastRestoredMillis = Math.max(lastRestoredMillis, StoredValue.lastModifiedMillis(liveLine));
         }
         long fence = savedLine.path("fence").asLong();
         boolean isAbsent = saved.isEmpty() && live.isEmpty();

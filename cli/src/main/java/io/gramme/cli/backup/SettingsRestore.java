@@ -3,12 +3,16 @@ package io.gramme.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.BucketPolicies;
+import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.PrintableName;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.ShellQuoting;
 import io.gramme.cli.output.Console;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +24,12 @@ import org.jspecify.annotations.Nullable;
 final class SettingsRestore {
     private final LiveCluster cluster;
     private final Console console;
-    private final Map<String, JsonNode> changes = new TreeMap<>();
+    private final Map<String, ObjectNode> changes = new TreeMap<>();
     private final Map<String, JsonNode> policies = new TreeMap<>();
+
+    /** The targets whose setting {@code siblings} is about to be fixed for good. */
+    private final Set<String> newSiblingsSettings = new HashSet<>();
+
     private @Nullable String protectedBucket;
 
     SettingsRestore(LiveCluster cluster, Console console) {
@@ -59,10 +67,32 @@ final class SettingsRestore {
             console.warn("the settings of " + target + " stay " + live + ", although they were " + wanted);
         } else if (differs) {
             changes.put(target, wanted);
+            if (!siblings.equals(SavedSettings.siblingsOf(live))) {
+                newSiblingsSettings.add(target);
+            }
+            if (!command.inPlace && !wanted.properties().containsAll(live.properties())) {
+                console.warn("the saved settings replace those of " + target + ": " + live);
+            }
         }
         if (!isSpared && isLowered) {
             console.warn("the quorums of " + target + " are lowered to this cluster's N of " + cluster.replicas());
         }
+    }
+
+    /** Whether the planned settings would make a key of the target show only one of its siblings. */
+    boolean hidesSiblingsOf(String target) {
+        return newSiblingsSettings.contains(target);
+    }
+
+    /** Leaves the setting {@code siblings} out of the plan, because a key of the target has several. */
+    void keepSiblingsOf(KeyName key) {
+        String target = key.bucket();
+        newSiblingsSettings.remove(target);
+        String setting = "siblings="
+                + Objects.requireNonNull(changes.get(target)).remove("siblings").asText();
+        console.warn(setting + " is not restored, because keys such as " + LiveCluster.describe(key)
+                + " would lose siblings; resolve them, then run gramme bucket set "
+                + ShellQuoting.quoteIfNeeded(target) + " " + setting);
     }
 
     private static void requireOpen(String target, String state) {
@@ -112,7 +142,7 @@ final class SettingsRestore {
         return describe(changes, "settings of ") + describe(policies, "after the keys, settings of ");
     }
 
-    private static String describe(Map<String, JsonNode> byBucket, String prefix) {
+    private static String describe(Map<String, ? extends JsonNode> byBucket, String prefix) {
         return byBucket.entrySet().stream()
                 .map(change -> prefix + PrintableName.escapeControls(change.getKey()) + ": " + change.getValue() + "\n")
                 .collect(Collectors.joining());

@@ -6,6 +6,7 @@ import io.gramme.backup.store.S3Settings;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.cli.command.ShellQuoting;
 import io.gramme.common.text.FileErrors;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -88,6 +89,18 @@ final class StoreOptions {
         put(settings, LOCATION, location == null ? null : normalize(location));
         put(settings, KEY_FILE, keyFile);
         return settings;
+    }
+
+    /** The options that have the effect of these settings, each after a space. */
+    static String toCliArguments(Map<String, String> settings) {
+        StringBuilder line = new StringBuilder();
+        for (String name : List.of(LOCATION, KEY_FILE, ENDPOINT, REGION, CREDENTIALS, AWS_ROLES, VIRTUAL_HOST)) {
+            String value = settings.get(name.equals(REGION) && !settings.containsKey(REGION) ? REGION_VARIABLE : name);
+            boolean isFlag = name.equals(AWS_ROLES) || name.equals(VIRTUAL_HOST);
+            String option = name.equals(LOCATION) ? "--from" : "--" + name;
+            line.append(value == null ? "" : isFlag ? " " + option : ShellQuoting.formatOption(option, value));
+        }
+        return line.toString();
     }
 
     static void put(Map<String, String> settings, String name, @Nullable Object value) {
