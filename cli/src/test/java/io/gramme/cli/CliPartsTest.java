@@ -50,11 +50,11 @@ class CliPartsTest {
     void acknowledgedOffsetsNeverPassAGap() {
         for (long seed = 1; seed <= 10_000; seed++) {
             Random random = new Random(seed);
-            CompletedPrefix acknowledged = new CompletedPrefix(7, 0);
+            CompletedPrefix acknowledged = new CompletedPrefix();
             List<Long> endOffsets = new ArrayList<>();
             List<Boolean> done = new ArrayList<>();
             List<Integer> pending = new ArrayList<>();
-            long end = 7;
+            long end = 0;
             for (int step = 0; step < 20; step++) {
                 if (pending.isEmpty() || random.nextBoolean()) {
                     end += 1 + random.nextInt(9);
@@ -69,7 +69,7 @@ class CliPartsTest {
                     acknowledged.onDone(piece);
                 }
                 int gap = done.indexOf(false);
-                long expected = gap == 0 || done.isEmpty() ? 7 : endOffsets.get((gap < 0 ? done.size() : gap) - 1);
+                long expected = gap == 0 || done.isEmpty() ? 0 : endOffsets.get((gap < 0 ? done.size() : gap) - 1);
                 assertThat(acknowledged.offset()).as("seed %d", seed).isEqualTo(expected);
             }
         }

@@ -8,13 +8,19 @@ import java.util.function.LongConsumer;
 
 /** Reads the first bytes of a file without moving or closing its channel, so that several streams can share it. */
 public final class ChannelStream extends InputStream {
-    private final FileChannel channel;
+    /** Reads as {@link FileChannel#read(ByteBuffer, long)} does. */
+    @FunctionalInterface
+    public interface Source {
+        int read(ByteBuffer target, long position) throws IOException;
+    }
+
+    private final Source channel;
     private final long size;
     private final LongConsumer onProgress;
     private long position;
 
     /** @param onProgress receives the position after each read */
-    public ChannelStream(FileChannel channel, long size, LongConsumer onProgress) {
+    public ChannelStream(Source channel, long size, LongConsumer onProgress) {
         this.channel = channel;
         this.size = size;
         this.onProgress = onProgress;
@@ -39,7 +45,7 @@ public final class ChannelStream extends InputStream {
         }
         int count = channel.read(ByteBuffer.wrap(bytes, offset, (int) Math.min(length, size - position)), position);
         if (count < 0) {
-            throw new IOException("the file became shorter during the import");
+            throw new IOException("the file became shorter while it was read");
         }
         position += count;
         onProgress.accept(position);

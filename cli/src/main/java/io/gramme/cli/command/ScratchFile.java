@@ -54,7 +54,7 @@ public final class ScratchFile implements Closeable {
 
     /** An unbuffered stream of the present content. */
     public InputStream stream() throws IOException {
-        return new ChannelStream(channel, channel.size(), position -> {});
+        return new ChannelStream(channel::read, channel.size(), position -> {});
     }
 
     @Override

@@ -31,6 +31,13 @@ final class AffectedRows {
         }
     }
 
+    /** Replaces a remedy that the whole file has ruled out. */
+    void replaceRemedy(String remedy, String replacement) {
+        if (first.remedy.equals(remedy)) {
+            first = new Defect(first.line, first.problem, replacement, first.skipOption);
+        }
+    }
+
     /** Fails if there are any rows. */
     void reject(long allRows) {
         if (count > 0) {

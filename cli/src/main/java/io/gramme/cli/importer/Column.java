@@ -52,6 +52,7 @@ final class Column {
 
     private final String jsonName;
     private final boolean quotedText;
+    private final boolean isExact;
 
     /** The first cells without digits that are not of the column's type, and the number of rows of each. */
     private final Map<String, Long> words = new LinkedHashMap<>();
@@ -61,6 +62,8 @@ final class Column {
 
     private @Nullable ColumnType declaredType;
     private String currency = "";
+    private long trimmedCells;
+    private long emptyStrings;
     private long values;
     private long numbers;
     private long quotedNumbers;
@@ -77,11 +80,11 @@ final class Column {
     private @Nullable Cell firstFraction;
     private @Nullable Cell firstRounded;
 
-    /** @param quotedText whether a cell in quotes is always text */
-    Column(int index, String name, boolean quotedText) {
+    Column(int index, String name, TableOptions options) {
         this.index = index;
         this.name = name;
-        this.quotedText = quotedText;
+        this.quotedText = options.quotedText;
+        this.isExact = options.isExact();
         this.jsonName = JsonText.quote(name) + ":";
     }
 
@@ -98,7 +101,21 @@ final class Column {
     }
 
     private boolean isNull(TableRow row) {
-        return row.cell(this).isEmpty() || (nullMarkers.contains(row.cell(this)) && !isQuotedText(row));
+        boolean keepsEmptyString = isExact && row.emptyStrings().get(index) && !isConverted();
+        return (row.cell(this).isEmpty() && !keepsEmptyString)
+                || (nullMarkers.contains(row.cell(this)) && !isQuotedText(row));
+    }
+
+    /** Whether the user has chosen a type that replaces the text of the cells. */
+    private boolean isConverted() {
+        return declaredType != null && !declaredType.equals(ColumnType.TEXT);
+    }
+
+    /** The cells that lose spaces or their empty string, although no option asks for that. */
+    long changedCells() {
+        boolean losesEmptyStrings =
+                !isExact && !nullMarkers.contains("") && !(quotedText && type().equals(ColumnType.TEXT));
+        return isConverted() ? 0 : trimmedCells + (losesEmptyStrings ? emptyStrings : 0);
     }
 
     static boolean isMissing(String text) {
@@ -106,6 +123,8 @@ final class Column {
     }
 
     void observe(TableRow row, boolean isKey) {
+        trimmedCells += row.trimmed().get(index) ? 1 : 0;
+        emptyStrings += row.emptyStrings().get(index) ? 1 : 0;
         if (isNull(row) || ColumnType.TEXT.equals(declaredType)) {
             return;
         } else if (declaredType != null) {

@@ -16,17 +16,6 @@ public final class CompletedPrefix {
     private long offset;
     private long lastNumber;
 
-    /**
-     * Starts after the prefix that an earlier run completed.
-     *
-     * @param offset the end of that prefix
-     * @param lastNumber the number of its last piece
-     */
-    public CompletedPrefix(long offset, long lastNumber) {
-        this.offset = offset;
-        this.lastNumber = lastNumber;
-    }
-
     /** Registers a piece as in flight. Numbers must increase. */
     public synchronized void onStarted(long number, long endOffset) {
         endOffsets.put(number, endOffset);

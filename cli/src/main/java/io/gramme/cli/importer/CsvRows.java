@@ -1,42 +1,36 @@
 package io.gramme.cli.importer;
 
 import io.gramme.cli.command.CommandFailure;
-import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
 import java.io.Reader;
-import java.io.Serial;
+import java.nio.CharBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits text into rows of cells (RFC 4180), and removes the spaces and tabs around cells, except within quotes.
- * Jackson's parser does not fit: it trims control characters, hides quotes and reads {@code \N} as a letter.
+ * Splits text into rows of cells (RFC 4180). Unless the options are exact, it removes the spaces and tabs around cells,
+ * except within quotes. Jackson's parser does not fit: it trims control characters, hides quotes and reads {@code \N} as a letter.
  */
 final class CsvRows {
     private static final int END = -1;
     private static final int MAX_CELLS = 100_000;
     private static final String ESCAPED = "0bfnrtvZ";
     private static final String UNESCAPED = "\0\b\f\n\r\t\013\032";
-    private static final String MYSQL_QUOTES_ADVICE = "pass --no-quotes, unless the export had ENCLOSED BY";
-
-    /** The text at a position is not a row with this separator. */
-    static final class InvalidRow extends CommandFailure {
-        @Serial
-        private static final long serialVersionUID = 1;
-
-        InvalidRow(long line, String problem, String remedy) {
-            super(ExitCodes.ERROR, "line " + line + ": " + problem, remedy);
-        }
-    }
+    private static final String POSTGRES_ESCAPES = "\\bfnrtv";
+    private static final String MYSQL_ESCAPES = "\\0bnrtZ'\n\r\t";
+    private static final Pattern TEXT_ESCAPE = Pattern.compile("\\\\([\\\\0bfnrtv]|$)");
 
     private final Reader in;
     private final char separator;
     private final TableOptions options;
     private final int escape;
     private final boolean isMysql;
-    private final Dialect likelyDialect;
+    private final boolean isExact;
+    private final boolean hasQuotes;
+    private final TableStyle style;
     private final char[] buffer = new char[1 << 12];
     private final StringBuilder cell = new StringBuilder();
     private int position;
@@ -44,19 +38,21 @@ final class CsvRows {
     private int previous;
     private long line;
     private long rowLine;
-    private boolean hasBackslashBeforeQuote;
-    private @Nullable String escapeAdvice;
+    private boolean isNull;
+    private @Nullable Dialect suspectedDialect;
 
-    /** @param likelyDialect the one to suggest if the options do not fit */
-    CsvRows(Reader in, long firstLine, char separator, TableOptions options, Dialect likelyDialect) {
+    CsvRows(Reader in, long firstLine, char separator, TableOptions options, TableStyle style) {
         this.in = in;
         this.line = firstLine;
         this.separator = separator;
         this.options = options;
-        boolean hasBackslashes = options.dialect != null && options.dialect != Dialect.none;
-        this.escape = options.escape != null ? options.escape : hasBackslashes ? '\\' : Integer.MIN_VALUE;
+        this.escape = options.escape != null ? options.escape : options.hasProgramDialect() ? '\\' : Integer.MIN_VALUE;
         this.isMysql = options.dialect == Dialect.mysql;
-        this.likelyDialect = likelyDialect;
+        this.isExact = options.isExact();
+        this.hasQuotes = !options.noQuotes
+                && options.dialect != Dialect.postgres
+                && (!isMysql || separator != '\t' || style.mayEncloseText());
+        this.style = style;
     }
 
     /** The line of the next row. */
@@ -71,41 +67,68 @@ final class CsvRows {
             return null;
         }
         rowLine = line;
-        hasBackslashBeforeQuote = false;
-        escapeAdvice = null;
+        suspectedDialect = null;
         List<String> cells = new ArrayList<>();
         BitSet quoted = new BitSet();
-        do {
-            if (cells.size() == MAX_CELLS) {
-                throw new InvalidRow(rowLine, "the row has more than " + MAX_CELLS + " cells", "check --separator");
+        BitSet trimmed = new BitSet();
+        BitSet emptyStrings = new BitSet();
+        if (options.comment != null && startsWith(options.comment)) {
+            while (!isAtEndOfLine()) {
+                take();
             }
-            cell.setLength(0);
-            skipSpaces();
-            if (peek() == '"' && !options.noQuotes) {
-                quoted.set(cells.size());
-                escapeAdvice = isMysql && separator == '\t' ? MYSQL_QUOTES_ADVICE : escapeAdvice;
-                readQuoted();
-            } else {
-                readUnquoted();
-            }
-            String text = cell.toString();
-            if (options.dialect == null && text.indexOf('\\') >= 0) {
-                // An unquoted value has quotes, and a backslash before each of them.
-                boolean escapesQuotes = !quoted.get(cells.size()) && text.matches("(?!.*(?<!\\\\)\").*\".*");
-                boolean isNull =
-                        text.equals("\\N") && options.nullMarkers.stream().noneMatch(marker -> marker.endsWith(text));
-                escapeAdvice = isNull && !quoted.get(cells.size()) ? Dialect.mysql.advice() : escapeAdvice;
-                escapeAdvice = escapesQuotes || likelyDialect == Dialect.cqlsh ? Dialect.cqlsh.advice() : escapeAdvice;
-            }
-            cells.add(options.dialect == Dialect.cqlsh ? Dialect.unescapeCqlsh(text) : text);
-        } while (take() == separator);
+            take();
+        } else {
+            do {
+                readCell(cells, quoted, trimmed, emptyStrings);
+            } while (take() == separator);
+        }
         if (previous == '\r' && peek() == '\n') {
             take();
         }
-        return new TableRow(rowLine, cells, quoted, escapeAdvice);
+        return new TableRow(rowLine, cells, quoted, trimmed, emptyStrings, suspectedDialect);
     }
 
-    private void readUnquoted() throws IOException {
+    private void readCell(List<String> cells, BitSet quoted, BitSet trimmed, BitSet emptyStrings) throws IOException {
+        int index = cells.size();
+        if (index == MAX_CELLS) {
+            throw InputErrors.at(rowLine, "the row has more than " + MAX_CELLS + " cells", "check --separator");
+        }
+        cell.setLength(0);
+        isNull = false;
+        boolean isIndented = skipSpaces();
+        boolean isQuoted = peek() == '"' && hasQuotes;
+        if (isQuoted) {
+            quoted.set(index);
+            readQuoted();
+        } else if (readUnquoted() || isIndented) {
+            trimmed.set(index);
+        }
+        String text = cell.toString();
+        if (text.isEmpty() && (isQuoted || (options.marksNull() && !isNull))) {
+            emptyStrings.set(index);
+        } else if (options.dialect == null && text.indexOf('\\') >= 0) {
+            suspectDialect(text, isQuoted);
+        }
+        cells.add(options.dialect == Dialect.cqlsh ? Dialect.unescapeCqlsh(text) : text);
+    }
+
+    private void suspectDialect(String text, boolean isQuoted) {
+        // An unquoted value of cqlsh has quotes, and a backslash before each of them.
+        if (style.likelyDialect() == Dialect.cqlsh || (!isQuoted && text.matches("(?!.*(?<!\\\\)\").*\".*"))) {
+            suspectedDialect = Dialect.cqlsh;
+        } else if (!isQuoted
+                && text.equals("\\N")
+                && options.nullMarkers.stream().noneMatch(marker -> marker.endsWith(text))) {
+            suspectedDialect = Dialect.mysql;
+        } else if (separator == '\t'
+                && options.escape == null
+                && TEXT_ESCAPE.matcher(text).find()) {
+            suspectedDialect = Dialect.postgres;
+        }
+    }
+
+    /** Returns whether it has removed spaces at the end. */
+    private boolean readUnquoted() throws IOException {
         int end = 0;
         while (!isAtEndOfCell()) {
             if (appendPlainRun()) {
@@ -118,13 +141,17 @@ final class CsvRows {
             } else if (cell.isEmpty() && peek() == 'N' && options.dialect != Dialect.cqlsh) {
                 // \N on its own is a missing value.
                 take();
-                cell.append(isAtEndOfCell() ? "" : "N");
+                isNull = isAtEndOfCell();
+                cell.append(isNull ? "" : "N");
+                suspectedDialect = isNull || options.dialect == null ? suspectedDialect : Dialect.none;
             } else {
                 appendEscaped();
             }
-            end = c == ' ' || c == '\t' ? end : cell.length();
+            end = !isExact && (c == ' ' || c == '\t') ? end : cell.length();
         }
+        boolean isTrimmed = end < cell.length();
         cell.setLength(end);
+        return isTrimmed;
     }
 
     /** Appends the buffered characters up to the next one that may have a meaning. Returns whether there were any. */
@@ -148,7 +175,6 @@ final class CsvRows {
             } else if (c == escape) {
                 appendEscaped();
             } else {
-                hasBackslashBeforeQuote |= c == '\\' && peek() == '"';
                 cell.append((char) (c == '"' ? take() : c));
             }
         }
@@ -159,45 +185,60 @@ final class CsvRows {
     }
 
     private void appendEscaped() throws IOException {
-        boolean escapesAnyCharacter = options.dialect == null || isMysql;
+        boolean escapesAnyCharacter = options.dialect == null || options.marksNull();
         if (peek() == END || !(escapesAnyCharacter || peek() == '"' || peek() == escape)) {
             cell.append((char) escape);
             return;
         }
         int c = take();
         int index = ESCAPED.indexOf(c);
-        escapeAdvice = options.dialect == null && Character.isLetterOrDigit(c) ? Dialect.dsbulk.advice() : escapeAdvice;
+        boolean isKnown = (isMysql ? MYSQL_ESCAPES : POSTGRES_ESCAPES).indexOf(c) >= 0
+                || (c == separator && c != '\t')
+                || (c == '"' && hasQuotes);
+        if (options.dialect == null && Character.isLetterOrDigit(c)) {
+            suspectedDialect = Dialect.dsbulk;
+        } else if (options.dialect != null && !isKnown && c != escape) {
+            suspectedDialect = Dialect.none;
+        }
         cell.append(index < 0 ? (char) c : UNESCAPED.charAt(index));
     }
 
-    private InvalidRow unclosedQuote() {
-        return new InvalidRow(
+    private CommandFailure unclosedQuote() {
+        return InputErrors.at(
                 rowLine,
                 "a value starts with a double quote, but does not end with one",
-                hasBackslashBeforeQuote
-                        ? likelyDialect.advice()
-                        : "close the quote and double each quote inside it, or pass --no-quotes to store all quotes");
+                "close the quote and double each quote inside it, or pass --no-quotes to store all quotes");
+    }
+
+    private boolean isAtEndOfCell() throws IOException {
+        return peek() == separator || isAtEndOfLine();
     }
 
     /** MySQL does not escape a carriage return in a value. */
-    private boolean isAtEndOfCell() throws IOException {
+    private boolean isAtEndOfLine() throws IOException {
         int c = peek();
-        return c == separator || c == '\n' || c == END || (c == '\r' && (!isMysql || isLineFeedSecond()));
+        return c == '\n' || c == END || (c == '\r' && (!isMysql || (style.hasCrlf() && startsWith("\r\n"))));
     }
 
-    private boolean isLineFeedSecond() throws IOException {
-        if (position + 1 == length) {
-            buffer[0] = buffer[position];
+    private boolean startsWith(String text) throws IOException {
+        for (int count = 0; count >= 0 && length - position < text.length(); ) {
+            System.arraycopy(buffer, position, buffer, 0, length - position);
+            length -= position;
             position = 0;
-            length = 1 + Math.max(0, in.read(buffer, 1, buffer.length - 1));
+            count = in.read(buffer, length, buffer.length - length);
+            length += Math.max(0, count);
         }
-        return position + 1 < length && buffer[position + 1] == '\n';
+        return text.contentEquals(CharBuffer.wrap(buffer, position, Math.min(text.length(), length - position)));
     }
 
-    private void skipSpaces() throws IOException {
-        while (peek() != separator && (peek() == ' ' || peek() == '\t')) {
+    /** Returns whether there were any. */
+    private boolean skipSpaces() throws IOException {
+        boolean hasSkipped = false;
+        while (!isExact && peek() != separator && (peek() == ' ' || peek() == '\t')) {
             take();
+            hasSkipped = true;
         }
+        return hasSkipped;
     }
 
     private int peek() throws IOException {

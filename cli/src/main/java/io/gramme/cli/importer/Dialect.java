@@ -12,6 +12,8 @@ enum Dialect {
     cqlsh,
     /** Escapes any character, and writes {@code \N} for null. */
     mysql,
+    /** The text format of COPY. It escapes control characters, writes {@code \N} for null, and has no quotes. */
+    postgres,
     /** Backslashes are ordinary characters. */
     none;
 
@@ -38,7 +40,10 @@ enum Dialect {
         });
     }
 
+    /** MySQL also writes files that the dialect of PostgreSQL reads. */
     String advice() {
-        return "pass --dialect " + this + " if that program wrote the file; the choices are " + List.of(values());
+        return this == postgres
+                ? "--dialect postgres if PostgreSQL wrote the file, or --dialect mysql if MySQL or MariaDB did"
+                : "--dialect " + this + " if that program wrote the file; the choices are " + List.of(values());
     }
 }

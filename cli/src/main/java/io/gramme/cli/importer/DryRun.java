@@ -28,14 +28,14 @@ final class DryRun {
         DryRun run = new DryRun();
         plan.forEach(ImportInput.CHECK, run::add);
         ObjectNode document = Json.object().put("lines", plan.recordCount()).put("duplicates", plan.duplicateCount());
-        document.set("first", run.first);
+        document.put("changedCells", plan.changedCells()).set("first", run.first);
         console.document(document, run.text::toString);
         if (run.firstLargeLine > 0) {
             console.warn("line " + run.firstLargeLine + ": the value exceeds the default limit of 1 MiB; a bucket's"
                     + " maxValueBytes can raise that to 8 MiB");
         }
         console.note("dry run: " + (plan.recordCount() - plan.duplicateCount()) + " of " + plan.recordCount() + " "
-                + unit + " would be imported; nothing was written");
+                + unit + " would be imported" + plan.changedCellsClause() + "; nothing was written");
     }
 
     private void add(ImportPlan.Entry entry) {

@@ -107,7 +107,7 @@ public final class ImportCommand implements Callable<Integer> {
         JsonNode ring = dryRun ? null : cli.fetch("/v1/ring");
         try (ImportInput input = ImportInput.open(file, cli.console());
                 ImportPlan plan = new ImportPlan(
-                        format.open(input, bucket, conversion(), cli.console()), format, replace, cli.console())) {
+                        format.open(input, bucket, conversion(), cli.console()), format, cli.console())) {
             if (ring == null) {
                 plan.check(record -> {});
                 DryRun.show(plan, unit(), cli.console());
@@ -151,14 +151,12 @@ public final class ImportCommand implements Callable<Integer> {
         try (GrammeClient client = Sdk.builder(cli).maxInFlightPerNode(inFlight).build()) {
             ImportRequests requests = new ImportRequests(client, cli, ring, inFlight);
             Set<String> lwwBuckets = new TreeSet<>();
-            ImportRun run = new ImportRun(checkpoint, inFlight, cli.console());
             IndexCheck indexes = bucket != null && format.hasRecords() && !strong ? new IndexCheck(cli, bucket) : null;
             plan.check(record -> {
                 KeyName name = record.name();
                 if (indexes != null) {
                     indexes.observe(record);
                 }
-                run.onChecked(name);
                 if (!name.strong() && requests.siblingsSetting(name.bucket()).equals(Optional.of(ImportWrites.LWW))) {
                     lwwBuckets.add(name.bucket());
                 }
@@ -168,10 +166,11 @@ public final class ImportCommand implements Callable<Integer> {
             }
             confirmOverwriting(lwwBuckets);
             ConfirmationPrompt.checkLifetime(cli, plan.ambiguousTtl());
+            ImportRun run = new ImportRun(checkpoint, inFlight, cli.console());
             ImportWrites writes = new ImportWrites(
                     requests,
                     new ImportWrites.Settings(
-                            run.start(requests), format.hasRecords(), skipExisting, replace, w, plan.recordCount()),
+                            run.resumption, format.hasRecords(), skipExisting, replace, w, plan.recordCount()),
                     cli.console());
             ShutdownHook hook = new ShutdownHook("report-import", () -> reportStop(writes));
             try (hook) {
@@ -219,11 +218,13 @@ public final class ImportCommand implements Callable<Integer> {
                 .put("replaced", writes.replaced.get())
                 .put("duplicates", plan.duplicateCount())
                 .put("rejected", rejected)
-                .put("resumed", run.resumedCount());
+                .put("resumed", writes.importedEarlier.get())
+                .put("changedCells", plan.changedCells());
         String text = writes.written + " values written, " + writes.skipped + " skipped, from " + plan.recordCount()
-                + " " + unit() + clause(run.resumedCount(), "imported earlier")
+                + " " + unit() + clause(writes.importedEarlier.get(), "imported earlier")
                 + clause(writes.replaced.get(), "values replaced")
-                + clause(plan.duplicateCount(), "duplicates ignored") + clause(rejected, "rejected") + "\n";
+                + clause(plan.duplicateCount(), "duplicates ignored") + clause(rejected, "rejected")
+                + plan.changedCellsClause() + "\n";
         cli.console().document(document, () -> text);
         if (writes.expired.get() > 0) {
             cli.console().note(writes.expired + " of them had expired");

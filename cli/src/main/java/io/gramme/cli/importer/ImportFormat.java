@@ -22,4 +22,9 @@ interface ImportFormat {
      * @throws io.gramme.cli.command.CommandFailure at the first text that is no record
      */
     void read(String label, Sink sink) throws IOException;
+
+    /** The number of cells whose outer spaces are removed, or whose empty string becomes null. */
+    default long changedCells() {
+        return 0;
+    }
 }

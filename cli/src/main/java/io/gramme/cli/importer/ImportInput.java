@@ -28,6 +28,7 @@ final class ImportInput implements Closeable {
 
     private final FileChannel channel;
     private final long size;
+    private final UnchangedFile content;
     private final boolean isCompressed;
     private final String fileName;
     private final Console console;
@@ -35,9 +36,10 @@ final class ImportInput implements Closeable {
     private ImportInput(FileChannel channel, Path file, Console console) throws IOException {
         this.channel = channel;
         this.size = channel.size();
+        this.content = new UnchangedFile(channel, size);
         this.fileName = file.toString().toLowerCase(Locale.ROOT).replaceFirst("\\.gz$", "");
         this.isCompressed = Arrays.equals(
-                new ChannelStream(channel, size, position -> {}).readNBytes(2), new byte[] {0x1f, (byte) 0x8b});
+                new ChannelStream(content, size, position -> {}).readNBytes(2), new byte[] {0x1f, (byte) 0x8b});
         this.console = console;
     }
 
@@ -89,7 +91,7 @@ final class ImportInput implements Closeable {
 
     /** Reads from the start, without a progress bar. */
     InputStream peek() throws IOException {
-        return decompressed(new ChannelStream(channel, size, position -> {}));
+        return decompressed(new ChannelStream(content, size, position -> {}));
     }
 
     /** Reads from the start, and shows a progress bar until the stream is closed. */
@@ -105,7 +107,7 @@ final class ImportInput implements Closeable {
     InputStream storedBytes(String label) {
         ProgressBar bar = new ProgressBar(console, label, "KiB");
         return new FilterInputStream(
-                new ChannelStream(channel, size, position -> bar.show(position >> 10, size >> 10))) {
+                new ChannelStream(content, size, position -> bar.show(position >> 10, size >> 10))) {
             @Override
             public void close() {
                 bar.close();

@@ -38,11 +38,10 @@ final class ImportPlan implements Closeable {
     private int wholeDigits;
     private boolean warnedOfOrder;
 
-    /** @param replaces whether the user accepts that one value of a key overwrites another */
-    ImportPlan(ImportFormat format, FormatOptions options, boolean replaces, Console console) {
+    ImportPlan(ImportFormat format, FormatOptions options, Console console) {
         this.format = format;
         this.hasRecords = options.hasRecords();
-        this.needsUniqueKeys = options.json.wrappers == Wrappers.dynamodb && options.sortField == null && !replaces;
+        this.needsUniqueKeys = options.json.wrappers == Wrappers.dynamodb && options.sortField == null;
         this.console = console;
     }
 
@@ -62,7 +61,9 @@ final class ImportPlan implements Closeable {
         if (needsUniqueKeys && duplicates.supersededCount() > 0) {
             String problem = supersededText + " have the key of a later one, as if the table had a sort key";
             throw InputErrors.at(
-                    0, problem, "pass --sort-field FIELD to keep them; otherwise, --replace discards them");
+                    0,
+                    problem,
+                    "pass --sort-field FIELD; if the file joins several exports, import each of them on its own");
         }
     }
 
@@ -120,6 +121,15 @@ final class ImportPlan implements Closeable {
     @Nullable
     String ambiguousTtl() {
         return ambiguousTtl;
+    }
+
+    long changedCells() {
+        return format.changedCells();
+    }
+
+    /** The end of a summary; empty if no cell is changed. */
+    String changedCellsClause() {
+        return changedCells() == 0 ? "" : "; " + changedCells() + " cells changed, which --exact keeps";
     }
 
     long recordCount() {

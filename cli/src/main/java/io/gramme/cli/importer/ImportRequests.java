@@ -90,18 +90,10 @@ final class ImportRequests {
     }
 
     private Optional<String> readSiblingsSetting(String bucket) {
-        return readIfPermitted(new KeyName(bucket, "", null, false), DocumentSupport.settingsPath(bucket))
-                .map(response -> DocumentSupport.siblingsSetting(response.storedJson()));
-    }
-
-    /** Whether a key has a value; absent if the token may not read it. */
-    Optional<Boolean> exists(KeyName name) {
-        return readIfPermitted(name, name.valuePath()).map(CliResponse::isSuccess);
-    }
-
-    private Optional<CliResponse> readIfPermitted(KeyName name, String path) {
         try {
-            return Optional.of(read(name, CliRequest.get(path)));
+            CliRequest request = CliRequest.get(DocumentSupport.settingsPath(bucket));
+            CliResponse response = read(new KeyName(bucket, "", null, false), request);
+            return Optional.of(DocumentSupport.siblingsSetting(response.storedJson()));
         } catch (CommandFailure failure) {
             if (failure.exitCode() == ExitCodes.AUTH) {
                 return Optional.empty();

@@ -2,24 +2,19 @@ package io.gramme.cli.importer;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.data.BatchNodes;
 import io.gramme.cli.data.BulkWriter;
 import io.gramme.cli.data.ResumeCheckpoint;
-import io.gramme.cli.importer.ImportWrites.Batched;
 import io.gramme.cli.importer.ImportWrites.Line;
 import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
@@ -31,14 +26,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the records of a plan, with bounds on the records and bytes in flight. A {@link RejectedRecord} is reported
- * and passed over. Any other failure ends the import, which can later resume after the last contiguous stored record.
+ * and passed over. Any other failure ends the import, which can later resume.
  *
- * <p>Most records create a new key, which a batch does in one attempt. An unsettled record continues with
- * single requests, which alone retry, compare and report failures.
+ * <p>Others may have changed the target since a checkpoint was saved, so it never causes a record to be skipped. The
+ * records that it covers are read first, and written only if the cluster does not hold them.
+ *
+ * <p>Most records create a new key, which a batch does in one attempt. A record whose key exists, or that is refused,
+ * continues with single requests, which alone pause between attempts and report failures.
  */
 final class ImportRun {
     private static final long CHECKPOINT_RECORDS = 500;
     private static final long CHECKPOINT_NANOS = 250_000_000;
+    private static final int MAX_BATCH_ATTEMPTS = 4;
     private static final int OPERATION_BYTES = 200;
     private static final int MAX_BYTES_IN_FLIGHT = 16 << 20;
 
@@ -48,19 +47,10 @@ final class ImportRun {
     private final Semaphore recordPermits;
     private final Semaphore bytePermits = new Semaphore(MAX_BYTES_IN_FLIGHT);
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final Properties saved;
-
-    /** The last record of each bucket that the checkpoint covers. */
-    private final Map<String, KeyName> lastSavedRecords = new HashMap<>();
-
-    private String id = UUID.randomUUID().toString();
-    private long checkedRecords;
-    private long resumedRecords;
-    private long importedEarlier;
-    private volatile long resumedDuplicates;
+    final ImportWrites.Resumption resumption;
 
     /** Its pieces are records, and its offsets are line numbers. */
-    private CompletedPrefix completed = new CompletedPrefix(0, 0);
+    private final CompletedPrefix completed = new CompletedPrefix();
 
     private final AtomicReference<@Nullable CommandFailure> firstFailure = new AtomicReference<>();
     private final AtomicReference<@Nullable CommandFailure> firstRejection = new AtomicReference<>();
@@ -74,44 +64,13 @@ final class ImportRun {
         this.console = console;
         this.maxInFlight = maxInFlight;
         this.recordPermits = new Semaphore(maxInFlight);
-        this.saved = checkpoint.load();
-        this.resumedRecords = Long.parseLong(saved.getProperty("records", "0"));
-    }
-
-    /** Receives the key of every record, in order, before {@link #start}. */
-    void onChecked(KeyName name) {
-        if (++checkedRecords <= resumedRecords) {
-            lastSavedRecords.put(name.bucket(), name);
+        Properties saved = checkpoint.load();
+        this.resumption = new ImportWrites.Resumption(
+                saved.getProperty("run", UUID.randomUUID().toString()),
+                Long.parseLong(saved.getProperty("records", "0")));
+        if (resumption.savedRecords() > 0) {
+            console.note("resuming after line " + saved.getProperty("line") + ", and checking the earlier ones");
         }
-    }
-
-    /**
-     * Resumes from the checkpoint, unless a bucket has been cleared since, and returns the run's id.
-     *
-     * <p>The id is new, because a node acknowledges a repeated request id even if the value has been deleted. Instead,
-     * the import recognizes its earlier writes by reading them. Only a token that cannot read needs the earlier id.
-     */
-    String start(ImportRequests requests) throws IOException {
-        boolean canRead = true;
-        for (KeyName name : lastSavedRecords.values()) {
-            Optional<Boolean> exists = requests.exists(name);
-            canRead &= exists.isPresent();
-            if (!exists.orElse(true)) {
-                console.note("starting over, because " + InputErrors.quote(name.toString()) + " is not stored");
-                resumedRecords = 0;
-                checkpoint.delete();
-                return id;
-            }
-        }
-        if (!canRead) {
-            console.warn("the token cannot read, so the import assumes that the values of its last run still exist");
-            id = saved.getProperty("run", id);
-        }
-        if (resumedRecords > 0) {
-            completed = new CompletedPrefix(Long.parseLong(saved.getProperty("line", "0")), resumedRecords);
-            console.note("resuming after line " + completed.offset());
-        }
-        return id;
     }
 
     void run(ImportPlan plan, ImportWrites writes, BatchNodes nodes, int batchedInFlight) throws IOException {
@@ -120,21 +79,22 @@ final class ImportRun {
                 new BulkWriter<>(Math.max(batchedInFlight, BulkWriter.WRITES_PER_BATCH), (owner, lines) -> {
                     // A failure must not keep the command from waiting for the other writes.
                     try {
-                        sendBatch(nodes, owner, lines, writes);
+                        sendBatch(nodes, owner, lines);
                     } catch (RuntimeException | Error failure) {
                         onFailure(lines.get(0).entry, failure);
                     }
                 });
         ProgressBar bar = new ProgressBar(console, "import", "records");
-        long total = plan.recordCount() - resumedRecords;
         try {
-            bar.follow(settled::get, () -> total - (plan.duplicateCount() - resumedDuplicates));
+            bar.follow(settled::get, () -> plan.recordCount() - plan.duplicateCount());
             plan.forEach(ProgressBar.HIDDEN, entry -> {
-                Line line = begin(entry, writes);
-                if (line != null && hasBatches && line.fitsBatch()) {
+                throwFirstFailure();
+                completed.onStarted(entry.number(), entry.lineNumber());
+                Line line = writes.prepare(entry);
+                if (hasBatches && line.fitsBatch()) {
                     batches.add(nodes.firstOwner(entry.content().name()), line, OPERATION_BYTES + line.bytes());
-                } else if (line != null) {
-                    sendAlone(line, Batched.NOTHING);
+                } else {
+                    sendAlone(line);
                 }
             });
         } catch (CommandFailure failure) {
@@ -153,17 +113,8 @@ final class ImportRun {
             }
             saveCheckpoint();
         }
-        CommandFailure failure = firstFailure.get();
-        // The user may settle a conflict by changing the bucket, so the next run checks every record.
-        if (failure == null || failure.exitCode() == ExitCodes.CONFLICT) {
-            checkpoint.delete();
-        }
         throwFirstFailure();
-    }
-
-    /** The number of records that were passed over because the checkpoint covers them. */
-    long resumedCount() {
-        return importedEarlier;
+        checkpoint.delete();
     }
 
     long rejectedCount() {
@@ -188,50 +139,48 @@ final class ImportRun {
         }
     }
 
-    /** Returns {@code null} if an earlier run has imported the record. */
-    private @Nullable Line begin(ImportPlan.Entry entry, ImportWrites writes) {
-        if (entry.number() <= resumedRecords) {
-            importedEarlier++;
-            resumedDuplicates = entry.number() - importedEarlier;
-            return null;
+    /**
+     * After a failure, one line goes ahead as a single request, whose retries outlast a restart or an overload. Once it
+     * has succeeded, the others are sent as a batch again.
+     */
+    private void sendBatch(BatchNodes nodes, int owner, List<Line> lines) {
+        List<Line> pending = lines;
+        for (int i = 0; i < MAX_BATCH_ATTEMPTS && !pending.isEmpty() && firstFailure.get() == null; i++) {
+            pending = attemptBatch(nodes, owner + i, pending);
+            if (!pending.isEmpty()) {
+                store(pending.remove(0));
+            }
         }
-        throwFirstFailure();
-
-        completed.onStarted(entry.number(), entry.lineNumber());
-        return writes.prepare(entry);
+        pending.forEach(this::sendAlone);
     }
 
-    private void sendBatch(BatchNodes nodes, int owner, List<Line> lines, ImportWrites writes) {
-        if (firstFailure.get() != null) {
-            return;
-        }
+    /** Returns the lines that another batch may settle. */
+    private List<Line> attemptBatch(BatchNodes nodes, int turn, List<Line> lines) {
         ArrayNode operations = Json.array();
         lines.forEach(line -> operations.add(line.toOperation()));
         JsonNode results = Json.array();
         boolean isRefused;
         try {
-            BatchNodes.Response response = nodes.send(owner, operations);
+            BatchNodes.Response response = nodes.send(turn, operations);
             results = response.results();
             isRefused = response.batch().isBusy() || response.batch().status() / 100 == 4;
         } catch (CommandFailure noResponse) {
             isRefused = noResponse instanceof NodeHttp.NoNodeReachable;
         }
+        List<Line> pending = new ArrayList<>();
         for (int i = 0; i < lines.size(); i++) {
-            int status = results.path(i).path("status").asInt();
-            if (status == HttpURLConnection.HTTP_NO_CONTENT) {
-                writes.written.incrementAndGet();
-                onStored(lines.get(i).entry);
-            } else if (status == ImportRequests.HTTP_PRECONDITION_FAILED) {
-                sendAlone(lines.get(i), Batched.KEY_EXISTS);
-            } else {
-                String outcome = results.path(i).at("/problem/outcome").asText(status / 100 == 4 ? "none" : "");
-                sendAlone(lines.get(i), isRefused || outcome.equals("none") ? Batched.NOTHING : Batched.UNKNOWN);
+            Line line = lines.get(i);
+            switch (line.onResult(results.path(i), isRefused)) {
+                case STORED -> onStored(line.entry);
+                case NEEDS_SINGLE_REQUESTS -> sendAlone(line);
+                case PENDING -> pending.add(line);
             }
         }
+        return pending;
     }
 
     /** Blocks while too many single requests are in flight, which also holds back the batches. */
-    private void sendAlone(Line line, Batched batched) {
+    private void sendAlone(Line line) {
         int bytes = Math.min(MAX_BYTES_IN_FLIGHT, line.bytes());
         bytePermits.acquireUninterruptibly(bytes);
         recordPermits.acquireUninterruptibly();
@@ -239,16 +188,22 @@ final class ImportRun {
         threads.execute(() -> {
             try {
                 if (!hasStopped) {
-                    line.store(batched);
-                    onStored(line.entry);
+                    store(line);
                 }
-            } catch (RuntimeException | Error failure) {
-                onFailure(line.entry, failure);
             } finally {
                 bytePermits.release(bytes);
                 recordPermits.release();
             }
         });
+    }
+
+    private void store(Line line) {
+        try {
+            line.store();
+            onStored(line.entry);
+        } catch (RuntimeException | Error failure) {
+            onFailure(line.entry, failure);
+        }
     }
 
     private void onStored(ImportPlan.Entry entry) {
@@ -282,13 +237,13 @@ final class ImportRun {
         }
     }
 
-    /** The checkpoint never passes a rejected record, because a resumed import would then report success. */
+    /** The checkpoint never passes a rejected record, because a token that cannot read could not detect it. */
     private void saveCheckpoint() {
         long records = completed.lastNumber();
         long line = completed.offset();
-        if (records > 0 && firstRejection.get() == null) {
+        if (records > resumption.savedRecords() && firstRejection.get() == null) {
             Properties properties = new Properties();
-            properties.setProperty("run", id);
+            properties.setProperty("run", resumption.firstRunId());
             properties.setProperty("records", Long.toString(records));
             properties.setProperty("line", Long.toString(line));
             checkpoint.save(properties);

@@ -170,6 +170,10 @@ record ImportText(ImportInput input, Charset charset, boolean isMixed) {
         }
     }
 
+    boolean hasBackslash() throws IOException {
+        return find(line -> last(line) == '\\') != null;
+    }
+
     /** The start of the text, from which the format is detected. */
     String head() throws IOException {
         return substring(0, HEAD_CHARS);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.output.Json;
 import io.gramme.client.transport.StoredJson;
 import io.gramme.common.text.TextDecoding;
+import io.gramme.common.text.Units;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
@@ -44,6 +45,9 @@ record ImportValue(
     /** The default content type of text, as in {@code gramme put}. */
     private static final String TEXT_TYPE = "text/plain; charset=utf-8";
 
+    /** The longest TTL that a node accepts. */
+    private static final long MAX_TTL_MILLIS = Duration.ofDays(20 * 366).toMillis();
+
     private static final DateTimeFormatter TIME_FORMAT = new DateTimeFormatterBuilder()
             .append(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
             .optionalStart()
@@ -53,6 +57,24 @@ record ImportValue(
             .appendOffset("+HHMM", "Z")
             .optionalEnd()
             .toFormatter(Locale.ROOT);
+
+    ImportValue {
+        if (ttl != null && !isValidTtl(ttl)) {
+            throw new IllegalArgumentException("ttl is " + InputErrors.quote(ttl)
+                    + ", but must be a duration with a unit, such as 30s, 1h or 7d, up to 20 years");
+        } else if (expires != null && expires.isAfter(Instant.now().plusMillis(MAX_TTL_MILLIS))) {
+            throw new IllegalArgumentException("expires is " + expires + ", but must be within 20 years, or omitted");
+        }
+    }
+
+    private static boolean isValidTtl(String ttl) {
+        try {
+            long millis = Units.parseMillis(ttl);
+            return millis > 0 && millis <= MAX_TTL_MILLIS;
+        } catch (IllegalArgumentException invalid) {
+            return false;
+        }
+    }
 
     /** @throws IllegalArgumentException if the JSON does not describe a valid value */
     static ImportValue of(JsonNode sibling) {

@@ -13,6 +13,7 @@ import io.gramme.cli.data.GetCommand;
 import io.gramme.cli.data.JsonNames;
 import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
+import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,13 +47,20 @@ final class ImportWrites {
     private static final int MAX_BATCHED_BYTES = 64 << 10;
 
     /**
+     * What a run inherits from an interrupted one.
+     *
+     * @param firstRunId identifies the first run, or this one if there was none
+     * @param savedRecords the number of records that the checkpoint covers
+     */
+    record Resumption(String firstRunId, long savedRecords) {}
+
+    /**
      * The options that affect writes.
      *
-     * @param runId identifies the run; request ids are derived from it
      * @param records whether the input has ordinary records, rather than the lines of an export
      */
     record Settings(
-            String runId,
+            Resumption resumption,
             boolean records,
             boolean skipExisting,
             boolean replace,
@@ -89,24 +97,41 @@ final class ImportWrites {
     }
 
     /** A line's outcome in a batch. */
-    enum Batched {
+    enum Outcome {
+        STORED,
+        NEEDS_SINGLE_REQUESTS,
+        PENDING
+    }
+
+    /** The effect of a line's puts in batches. */
+    private enum Batched {
         NOTHING,
         /** The batch may have stored the value, or may still do so. */
         UNKNOWN,
         KEY_EXISTS
     }
 
-    /** The unexpired values of a line. */
+    /** The unexpired values of a line, and the state of their import. One thread at a time uses it. */
     final class Line {
         final ImportPlan.Entry entry;
         private final List<ValueWithId> values;
         private final Target target;
+
+        /** Whether an earlier run has stored the line, but the token cannot read it back. */
+        private final boolean isUnreadable;
+
+        private Batched batched = Batched.NOTHING;
+
+        /** Whether an earlier run has stored the line, so that a read comes before any write. */
+        private boolean readsFirst;
 
         private Line(ImportPlan.Entry entry) {
             List<ValueWithId> unexpired = unexpired(entry);
             this.entry = entry;
             this.target = unexpired.isEmpty() ? Target.SIBLINGS : targetOf(entry.content());
             this.values = target == Target.LAST_WRITER ? newest(unexpired) : unexpired;
+            this.readsFirst = isSaved(entry) && canRead(entry);
+            this.isUnreadable = isSaved(entry) && !readsFirst;
         }
 
         int bytes() {
@@ -121,19 +146,54 @@ final class ImportWrites {
         }
 
         ObjectNode toOperation() {
-            ObjectNode put = Json.object()
-                    .put("op", "put")
-                    .put("ifNoneMatch", "*")
-                    .put("idempotencyKey", values.get(0).id());
-            JsonNames.put(put, entry.content().name());
-            values.get(0).value().addTo(put);
-            return settings.w() == null ? put : put.put("w", settings.w());
+            ObjectNode operation = Json.object().put("op", readsFirst ? "get" : "put");
+            JsonNames.put(operation, entry.content().name());
+            if (readsFirst) {
+                return operation;
+            }
+            ValueWithId only = values.get(0);
+            operation.put("ifNoneMatch", "*").put("idempotencyKey", only.id());
+            only.value().addTo(operation);
+            if (batched == Batched.UNKNOWN) {
+                operation.put("repeat", true);
+            }
+            return settings.w() == null ? operation : operation.put("w", settings.w());
+        }
+
+        /**
+         * @param result that of {@link #toOperation}; a missing node if the whole batch failed
+         * @param isRefused whether the batch certainly had no effect
+         */
+        Outcome onResult(JsonNode result, boolean isRefused) {
+            int status = result.path("status").asInt();
+            String outcome = result.at("/problem/outcome").asText(status / 100 == 4 ? "none" : "");
+            if (readsFirst) {
+                return onRead(result) ? Outcome.STORED : Outcome.PENDING;
+            } else if (status == HttpURLConnection.HTTP_NO_CONTENT) {
+                written.incrementAndGet();
+                return Outcome.STORED;
+            } else if (status == ImportRequests.HTTP_PRECONDITION_FAILED) {
+                batched = Batched.KEY_EXISTS;
+            } else if (!isRefused && !outcome.equals("none")) {
+                batched = Batched.UNKNOWN;
+            }
+            return status / 100 == 4 ? Outcome.NEEDS_SINGLE_REQUESTS : Outcome.PENDING;
+        }
+
+        /** Returns whether the key still holds the line. */
+        private boolean onRead(JsonNode stored) {
+            readsFirst = false;
+            List<JsonNode> others = new ArrayList<>(Json.list(stored.path("siblings"), sibling -> sibling));
+            boolean isHeld =
+                    missing(target, values, others).isEmpty() && (target == Target.SIBLINGS || others.isEmpty());
+            importedEarlier.addAndGet(isHeld ? 1 : 0);
+            return isHeld;
         }
 
         /** Imports the line with single requests. Blocks, and fails with a {@link CommandFailure}. */
-        void store(Batched batched) {
-            if (!values.isEmpty()) {
-                ImportWrites.this.store(entry.content().name(), target, values, batched);
+        void store() {
+            if (!values.isEmpty() && !(readsFirst && onRead(read(entry.content().name())))) {
+                ImportWrites.this.store(this, target, values, batched);
             }
         }
     }
@@ -142,9 +202,14 @@ final class ImportWrites {
     private final Settings settings;
     private final Console console;
     private final Set<String> warnedBuckets = new HashSet<>();
+    private final String runId = UUID.randomUUID().toString();
+    private final AtomicBoolean warnedOfToken = new AtomicBoolean();
     private final AtomicBoolean warnedOfSiblings = new AtomicBoolean();
     final AtomicLong written = new AtomicLong();
     final AtomicLong skipped = new AtomicLong();
+
+    /** The lines that an interrupted run has stored, and that the cluster still holds. */
+    final AtomicLong importedEarlier = new AtomicLong();
 
     /** Of the written values, those that overwrote a different one. */
     final AtomicLong replaced = new AtomicLong();
@@ -165,6 +230,20 @@ final class ImportWrites {
         return new Line(entry);
     }
 
+    private boolean isSaved(ImportPlan.Entry entry) {
+        return entry.number() <= settings.resumption().savedRecords();
+    }
+
+    /** A bucket's settings need the same permission as its keys. */
+    private boolean canRead(ImportPlan.Entry entry) {
+        return requests.siblingsSetting(entry.content().name().bucket()).isPresent();
+    }
+
+    /**
+     * Each run has new request ids, because a node acknowledges a repeated one even if the value has been deleted.
+     * Instead, the import recognizes its earlier writes by reading them. Only a token that cannot read needs the earlier
+     * ids, for the writes that were in flight. A strong key never gets them, because it stores rejections by request id.
+     */
     private List<ValueWithId> unexpired(ImportPlan.Entry entry) {
         Instant now = Instant.now();
         List<ValueWithId> unexpired = new ArrayList<>();
@@ -172,13 +251,12 @@ final class ImportWrites {
         ImportLine line = entry.content();
         boolean isMerged =
                 !line.name().strong() && (line.document() || line.values().size() > 1);
+        String run = line.name().strong() || isSaved(entry) || canRead(entry)
+                ? runId
+                : settings.resumption().firstRunId();
         for (ImportValue value : entry.content().values()) {
-            String idSource = settings.runId() + "\n" + entry.number() + "\n" + ordinal++;
-            // A strong key stores rejections by request id, so a resumed import would be refused again whatever the key
-            // holds.
-            UUID id = entry.content().name().strong()
-                    ? UUID.randomUUID()
-                    : UUID.nameUUIDFromBytes(idSource.getBytes(StandardCharsets.UTF_8));
+            String idSource = run + "\n" + entry.number() + "\n" + ordinal++;
+            UUID id = UUID.nameUUIDFromBytes(idSource.getBytes(StandardCharsets.UTF_8));
             if (value.expires() == null || value.expires().isAfter(now)) {
                 unexpired.add(new ValueWithId(value, id.toString(), isMerged));
             } else {
@@ -222,7 +300,8 @@ final class ImportWrites {
         return List.of(siblings.stream().reduce(newer).orElseThrow());
     }
 
-    private void store(KeyName name, Target target, List<ValueWithId> values, Batched batched) {
+    private void store(Line line, Target target, List<ValueWithId> values, Batched batched) {
+        KeyName name = line.entry.content().name();
         if (target == Target.DOCUMENT && values.size() > 1) {
             throw new RejectedRecord(
                     ExitCodes.CONFLICT,
@@ -235,13 +314,24 @@ final class ImportWrites {
         if (first != null && first.status() != ImportRequests.HTTP_PRECONDITION_FAILED) {
             requireStored(first);
             completeNewKey(name, values, first.header(CONTEXT));
+        } else if (line.isUnreadable) {
+            if (!warnedOfToken.getAndSet(true)) {
+                console.warn(
+                        "the token cannot read, so the import assumes that its earlier keys still have their values");
+            }
+            importedEarlier.incrementAndGet();
         } else if (settings.skipExisting()) {
             skipped.addAndGet(values.size());
         } else {
-            CliResponse stored = requests.read(
-                    name, new CliRequest("GET", name.valuePath(), Map.of("Accept", GetCommand.SIBLINGS_TYPE), null));
-            writeMissing(name, target, values, stored.isSuccess() ? stored.storedJson() : Json.object());
+            writeMissing(name, target, values, read(name));
         }
+    }
+
+    /** The key's siblings and context; empty if it has no value. */
+    private JsonNode read(KeyName name) {
+        CliResponse stored = requests.read(
+                name, new CliRequest("GET", name.valuePath(), Map.of("Accept", GetCommand.SIBLINGS_TYPE), null));
+        return stored.isSuccess() ? stored.storedJson() : Json.object();
     }
 
     /**
@@ -265,15 +355,7 @@ final class ImportWrites {
     /** Writes the values that an existing key does not have yet. */
     private void writeMissing(KeyName name, Target target, List<ValueWithId> desired, JsonNode stored) {
         List<JsonNode> others = new ArrayList<>(Json.list(stored.path("siblings"), sibling -> sibling));
-        List<ValueWithId> unmatched =
-                subtractStored(others, desired, (value, sibling) -> value.matches(sibling, false));
-        // Equivalent JSON also matches, because merge buckets reformat it, as did the imports of earlier releases.
-        List<ValueWithId> missing = subtractStored(
-                others,
-                unmatched,
-                target == Target.DOCUMENT
-                        ? ImportValue::isSameDocument
-                        : (value, sibling) -> value.matches(sibling, true));
+        List<ValueWithId> missing = missing(target, desired, others);
         if (target == Target.SIBLINGS || (missing.isEmpty() && others.isEmpty())) {
             if (settings.replace() && !others.isEmpty() && !warnedOfSiblings.getAndSet(true)) {
                 console.warn("--replace does not apply to the plain keys and items of an export, so keys such as "
@@ -306,6 +388,18 @@ final class ImportWrites {
     }
 
     /** Returns the desired values that are not stored, and removes the matches from {@code existing}. */
+    private static List<ValueWithId> missing(Target target, List<ValueWithId> desired, List<JsonNode> existing) {
+        List<ValueWithId> unmatched =
+                subtractStored(existing, desired, (value, sibling) -> value.matches(sibling, false));
+        // Equivalent JSON also matches, because merge buckets reformat it, as did the imports of earlier releases.
+        return subtractStored(
+                existing,
+                unmatched,
+                target == Target.DOCUMENT
+                        ? ImportValue::isSameDocument
+                        : (value, sibling) -> value.matches(sibling, true));
+    }
+
     private static List<ValueWithId> subtractStored(
             List<JsonNode> existing, List<ValueWithId> desired, BiPredicate<ImportValue, JsonNode> matches) {
         List<ValueWithId> missing = new ArrayList<>();

@@ -11,6 +11,7 @@ import io.gramme.cli.output.Console;
 import io.gramme.common.text.JsonSyntax;
 import java.io.IOException;
 import java.io.Reader;
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -132,8 +133,16 @@ final class JsonFormat implements ImportFormat {
             startRecord(in, reader);
             String json = toObject(JsonText.compact(skipValue(in)));
             String own = JsonText.members(json).get(field);
+            if (own != null && !JsonText.unquote(own).equals(name) && !options.skippedRecords.contains(position + 1)) {
+                String other = NestedRecords.nameField(keys, List.of(json));
+                throw InputErrors.at(
+                        line,
+                        "the member " + InputErrors.quote(name) + " already has the field " + InputErrors.quote(field)
+                                + ", with another value",
+                        "pass --members " + other + " to store the member's name there");
+            }
             String start = "{" + JsonText.quote(field) + ":" + JsonText.quote(name) + (json.equals("{}") ? "" : ",");
-            accept(own != null && JsonText.unquote(own).equals(name) ? json : start + json.substring(1), sink);
+            accept(own != null ? json : start + json.substring(1), sink);
         }
     }
 

@@ -2,16 +2,13 @@ package io.gramme.cli.importer;
 
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.data.JsonText;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One record of a {@link JsonFormat}, and its conversion to a key and a value.
@@ -23,7 +20,6 @@ record JsonRecord(String source, long line, long position, long number, RecordKe
     private static final String KEY_ADVICE =
             "name a field that every record has, or replace --key-field with --row-numbers";
     private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
-    private static final int MAX_POINTER_CHARS = 100;
 
     ImportLine toLine() {
         if (!source.startsWith("{")) {
@@ -77,18 +73,15 @@ record JsonRecord(String source, long line, long position, long number, RecordKe
     }
 
     private String keyPart(String name, Map<String, String> fields, String json) {
-        List<String> names = List.copyOf(fields.keySet());
-        int index = RecordKeys.indexOf(name, names, line);
-        String value =
-                index >= 0 ? fields.get(names.get(index)) : name.startsWith("/") ? JsonText.at(json, name) : null;
+        String value = valueOf(name, fields, json);
         if (value == null) {
             throw failure(
                     "the record has no field " + InputErrors.quote(name) + "; its fields are "
-                            + InputErrors.quote(names),
+                            + InputErrors.quote(List.copyOf(fields.keySet())),
                     unwrapAdvice(json)
-                            .or(() -> areAlike(fields.values()) ? nestedAdvice("", json) : Optional.empty())
+                            .or(() -> NestedRecords.areAlike(fields.values()) ? nestedAdvice(json) : Optional.empty())
                             .or(() -> pointerAdvice(name, fields))
-                            .or(() -> nestedAdvice("", json)
+                            .or(() -> nestedAdvice(json)
                                     .map(advice ->
                                             "if the file is one document, " + advice + "; otherwise, " + KEY_ADVICE))
                             .orElse(KEY_ADVICE));
@@ -107,8 +100,18 @@ record JsonRecord(String source, long line, long position, long number, RecordKe
                                 : value.startsWith("\"") ? InputErrors.quote(part) : value)
                         + ", which cannot be a key",
                 isContainer
-                        ? unwrapAdvice(json).orElse("name a value inside it with a JSON Pointer, as in /FIELD/NAME")
+                        ? unwrapAdvice(json)
+                                .orElse(
+                                        nested().hasColumns(json)
+                                                ? NestedRecords.COLUMNS_ADVICE
+                                                : "name a value inside it with a JSON Pointer, as in /FIELD/NAME")
                         : "write it as a number or a non-empty string");
+    }
+
+    private @Nullable String valueOf(String name, Map<String, String> fields, String json) {
+        List<String> names = List.copyOf(fields.keySet());
+        int index = RecordKeys.indexOf(name, names, line);
+        return index >= 0 ? fields.get(names.get(index)) : name.startsWith("/") ? JsonText.at(json, name) : null;
     }
 
     private Optional<String> unwrapAdvice(String json) {
@@ -131,39 +134,23 @@ record JsonRecord(String source, long line, long position, long number, RecordKe
         if (!keys.fields().isEmpty() || options.wrappers != null) {
             String key = JsonText.quote(keys.keyFields().stream().findFirst().orElse("")) + ":";
             boolean hasOnlyKey = json.contains(key) && json.indexOf(key) == json.lastIndexOf(key);
-            return json.contains("},") && !hasOnlyKey ? nestedAdvice("", json) : Optional.empty();
+            return json.contains("},") && !hasOnlyKey ? nestedAdvice(json) : Optional.empty();
         }
-        return Optional.of(nestedAdvice("", json).orElse("if each member is a record, pass --members member"));
+        return Optional.of(nestedAdvice(json).orElse("if each member is a record, pass --members member"));
     }
 
-    /** Descends into the largest member, until it finds an array or an object whose members are alike. */
-    private Optional<String> nestedAdvice(String pointer, String json) {
-        Map<String, String> members = JsonText.members(json);
-        if (position > 1 || !options.isFlat() || pointer.length() > MAX_POINTER_CHARS) {
-            return Optional.empty();
-        } else if ((json.startsWith("[") && !pointer.isEmpty()) || areAlike(members.values())) {
-            // A member's name becomes the key, unless the records have the key field already.
-            String key = keys.keyFields().stream().findFirst().orElse("member");
-            String field = json.contains(JsonText.quote(key) + ":") ? "member" : key;
-            return Optional.of("pass" + (pointer.isEmpty() ? "" : InputErrors.option("--array", pointer))
-                    + (members.isEmpty() ? "" : InputErrors.option("--members", field))
-                    + " to read only the records inside it");
-        }
-        return members.entrySet().stream()
-                .filter(member ->
-                        member.getValue().startsWith("[{") || member.getValue().length() > json.length() / 2)
-                .max(Comparator.comparingInt(member -> member.getValue().length()))
-                .flatMap(member -> nestedAdvice(pointer + JsonText.pointerTo(member.getKey()), member.getValue()));
+    private Optional<String> nestedAdvice(String json) {
+        return position > 1 || !options.isFlat() ? Optional.empty() : nested().advice(json);
     }
 
-    /** Whether the values are objects that share a field with the first, or else columns. */
-    private static boolean areAlike(Collection<String> values) {
-        Set<String> first =
-                JsonText.members(values.stream().findFirst().orElse("")).keySet();
-        Predicate<String> sharesField =
-                value -> JsonText.members(value).keySet().stream().anyMatch(first::contains);
-        Predicate<String> isColumn = value -> value.startsWith("[") && !value.startsWith("[{");
-        return values.size() > 1 && values.stream().allMatch(first.isEmpty() ? isColumn : sharesField);
+    /** A key field also counts if it is one level deeper, because the next hint then names its pointer. */
+    private NestedRecords nested() {
+        return new NestedRecords(keys, record -> {
+            Map<String, String> fields = JsonText.members(record);
+            return keys.keyFields().stream()
+                    .allMatch(name -> valueOf(name, fields, record) != null
+                            || pointerAdvice(name, fields).isPresent());
+        });
     }
 
     /** Names the record's position too, because an array is often on one line. */

@@ -15,13 +15,20 @@ final class TableAnalysis {
     /** The apostrophe with which an export keeps a spreadsheet from running text as a formula. */
     private static final Pattern PROTECTED_FORMULA = Pattern.compile("(^|[;\r\n])'([\t\r\n]|\\h*[-=+@])");
 
+    private static final String OTHER_DIALECT = "pass another --dialect";
+
     private final TableLayout layout;
+    private final TableOptions options;
     private final TableColumns columns;
     private final AffectedRows invalidRows = new AffectedRows();
     private final AffectedRows doubtfulRows = new AffectedRows();
     private final AffectedRows labelledRows = new AffectedRows();
     private final AffectedRows escapes = new AffectedRows();
     private final AffectedRows apostrophes = new AffectedRows();
+    private final AffectedRows enclosedRows = new AffectedRows();
+    private final AffectedRows comments = new AffectedRows();
+    private final AffectedRows emptyRows = new AffectedRows();
+    private final SplitRows splitRows;
     private final SwallowedRows swallowedRows;
     private @Nullable TableRow firstRow;
     private @Nullable TableRow lastRow;
@@ -29,11 +36,17 @@ final class TableAnalysis {
     /** The first row with nothing but a phrase. It starts a footer, unless a record follows it. */
     private @Nullable TableRow firstPhrase;
 
+    /** That of the first row whose backslashes may mean something else than the options assume. */
+    @Nullable
+    Dialect suspectedDialect;
+
     private boolean hasRecordAfterPhrase;
     private boolean labelsCountRows = true;
     private long rowCount;
 
-    TableAnalysis(TableLayout layout, TableColumns columns) {
+    TableAnalysis(TableLayout layout, TableColumns columns, TableOptions options) {
+        this.options = options;
+        this.splitRows = new SplitRows(columns.width());
         this.layout = layout;
         this.columns = columns;
         this.swallowedRows = new SwallowedRows(layout, columns.all());
@@ -43,7 +56,8 @@ final class TableAnalysis {
     /** Receives each row, in order. */
     void observe(TableRow row) {
         swallowedRows.observe(row);
-        columns.check(row, lastRow, invalidRows);
+        splitRows.observe(row);
+        columns.check(row, invalidRows);
         firstRow = firstRow == null ? row : firstRow;
         lastRow = row;
         rowCount++;
@@ -56,9 +70,7 @@ final class TableAnalysis {
                 && TOTALS.matcher(row.cell(columns.lead())).matches()) {
             doubt(row, row.cell(columns.lead()), List.of(columns.lead()));
         }
-        if (row.escapeAdvice() != null) {
-            escapes.add(row.line(), "a backslash or quote may be misread", row.escapeAdvice());
-        }
+        observeSyntax(row);
         row.cells().forEach(cell -> observeApostrophe(row.line(), cell));
         if (columns.all().size() > 1 && row.isPhrase()) {
             firstPhrase = firstPhrase == null ? row : firstPhrase;
@@ -68,6 +80,36 @@ final class TableAnalysis {
         columns.all().forEach(column -> column.observe(row, columns.keys().contains(column)));
     }
 
+    private void observeSyntax(TableRow row) {
+        if (row.suspectedDialect() != null) {
+            suspectedDialect = suspectedDialect == null ? row.suspectedDialect() : suspectedDialect;
+            escapes.add(row.line(), "a backslash or quote may be misread", OTHER_DIALECT);
+        }
+        if (options.dialect == Dialect.mysql
+                && layout.separator() == '\t'
+                && !row.quoted().isEmpty()) {
+            enclosedRows.add(row.line(), "quotes are removed", "pass --no-quotes, unless the export had ENCLOSED BY");
+        }
+        if (!options.isExact() && !row.quoted().get(0) && row.cells().get(0).startsWith("# ")) {
+            comments.add(row.line(), "a record looks like a comment", TableHints.COMMENT_ADVICE + ", or else --exact");
+        }
+    }
+
+    /** Receives a row of nulls that is ignored, although a row number could be its key. */
+    void observeEmpty(TableRow row) {
+        emptyRows.add(row.line(), "a row without values is ignored", "--exact stores such rows");
+    }
+
+    /** Whether a cell has this text, which other tools write for a missing value. */
+    boolean hasMarker(String marker) {
+        return columns.all().stream().anyMatch(column -> column.markers.contains(marker));
+    }
+
+    void warnOfEscapes(String advice, Console console) {
+        escapes.replaceRemedy(OTHER_DIALECT, advice);
+        escapes.warn(console);
+    }
+
     private void observeApostrophe(long line, String cell) {
         if (cell.indexOf('\'') >= 0 && PROTECTED_FORMULA.matcher(cell).find()) {
             String remedy = "if gramme export added it, export again with --keep-formulas";
@@ -75,10 +117,16 @@ final class TableAnalysis {
         }
     }
 
-    void finish(Console console) {
-        escapes.warn(console);
+    /** Fails if the text has not been split into rows of the header's columns. */
+    void requireValidRows(Console console) {
+        if (splitRows.explainShortRows()) {
+            invalidRows.replaceRemedy(TableColumns.SHORT_ROWS_ADVICE, SplitRows.ADVICE);
+        }
         invalidRows.reject(rowCount);
         swallowedRows.finish(console);
+    }
+
+    void finish(Console console) {
         doubtFirstAndLastRows();
         doubtfulRows.reject(rowCount);
         if (!labelsCountRows) {
@@ -96,7 +144,7 @@ final class TableAnalysis {
             console.warn("the first column has no name and only counts the rows, so it is skipped; --rename 1=NAME"
                     + " keeps it, and --skip-column 1 confirms this");
         }
-        apostrophes.warn(console);
+        List.of(apostrophes, enclosedRows, comments, emptyRows).forEach(rows -> rows.warn(console));
         columns.all().forEach(column -> column.warnOfCentury(console));
         reportTextAmongNumbers(console);
         reportQuotedNumbers(console);
@@ -170,7 +218,8 @@ final class TableAnalysis {
 
     /** Where numbers have a decimal comma, 1.200 is a thousand times more. Such files rarely use commas as separators. */
     private void rejectAmbiguousPoints() {
-        if (layout.separator() == ',' && columns.all().stream().noneMatch(Column::hasDecimalComma)) {
+        if (options.hasProgramDialect()
+                || (layout.separator() == ',' && columns.all().stream().noneMatch(Column::hasDecimalComma))) {
             return;
         }
         for (Column column : columns.all()) {
@@ -188,6 +237,9 @@ final class TableAnalysis {
     }
 
     private void doubt(TableRow row, String value, List<Column> odd) {
+        if (options.isExact()) {
+            return;
+        }
         doubtfulRows.add(
                 row.line(),
                 "the row with " + InputErrors.quote(value) + " looks like units, totals or a note, not like a record",

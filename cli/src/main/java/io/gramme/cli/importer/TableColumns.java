@@ -8,11 +8,11 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The columns that a table's header and the options define. */
 final class TableColumns {
+    static final String SHORT_ROWS_ADVICE = "pass --short-rows if its last columns are empty";
+
     private static final String HEADER_ADVICE = ", or --header-line if the header is another line";
 
     private final TableLayout layout;
@@ -63,7 +63,7 @@ final class TableColumns {
                         "pass --rename " + (i + 1) + "=NAME; otherwise, --skip-column " + (i + 1)
                                 + " discards a value in every row");
             }
-            all.add(new Column(i, name, options.quotedText));
+            all.add(new Column(i, name, options));
         }
         if (all.isEmpty()) {
             throw CommandFailure.usage("--skip-column leaves no column");
@@ -131,7 +131,7 @@ final class TableColumns {
     }
 
     /** Adds the row to the defects unless it fits the header and has a key. */
-    void check(TableRow row, @Nullable TableRow previous, AffectedRows defects) {
+    void check(TableRow row, AffectedRows defects) {
         // Unless the key field has identified the header, one equal cell proves nothing.
         if (options.headerLine == null
                 && repeatsName(row, lead())
@@ -148,16 +148,17 @@ final class TableColumns {
         for (int i = 1; i < row.cells().size(); i++) {
             checkUnnamed(row, i, defects);
         }
-        int width = Math.max(layout.width(), all.get(all.size() - 1).index + 1);
-        if (row.cells().size() < width && !options.shortRows) {
+        if (row.cells().size() < width() && !options.shortRows) {
             defects.add(
                     row.line(),
                     "the row with " + InputErrors.quote(row.firstValue()) + " has "
-                            + row.cells().size() + " of " + width + " columns",
-                    mysqlAdvice(row, previous) + "pass --short-rows if its last columns are empty");
+                            + row.cells().size() + " of " + width() + " columns",
+                    SHORT_ROWS_ADVICE);
         }
         for (Column column : names) {
-            if (row.cell(column).isBlank()) {
+            if (options.isExact()
+                    ? row.cell(column).isEmpty()
+                    : row.cell(column).isBlank()) {
                 defects.add(
                         row.line(),
                         "the row with " + InputErrors.quote(row.firstValue()) + " has no value in the column "
@@ -172,12 +173,9 @@ final class TableColumns {
                 && RecordKeys.isSameName(row.cell(column), layout.names().get(column.index));
     }
 
-    /** MySQL puts a backslash before a separator or a line break in a value. */
-    private String mysqlAdvice(TableRow row, @Nullable TableRow previous) {
-        boolean mayBeSplit = Stream.concat(Stream.of(row), Stream.ofNullable(previous))
-                .flatMap(part -> part.cells().stream())
-                .anyMatch(cell -> cell.endsWith("\\"));
-        return mayBeSplit && options.dialect == null ? "pass --dialect mysql if MySQL wrote the file, or " : "";
+    /** The number of cells in a complete row. */
+    int width() {
+        return Math.max(layout.width(), all.get(all.size() - 1).index + 1);
     }
 
     void checkUnnamed(TableRow row, int i, AffectedRows defects) {
@@ -185,8 +183,7 @@ final class TableColumns {
         if (!cell.isEmpty() && (i >= header.size() || header.get(i).isEmpty()) && !skipped.contains(i)) {
             String remedy = i < header.size()
                     ? "pass --rename " + (i + 1) + "=NAME"
-                    : mysqlAdvice(row, null) + "name the column, or put values that contain " + layout.quotedSeparator()
-                            + " in double quotes";
+                    : "name the column, or put values that contain " + layout.quotedSeparator() + " in double quotes";
             defects.add(
                     row.line(),
                     InputErrors.quote(cell) + " is in column " + (i + 1) + ", which has no name in " + layout.source(),

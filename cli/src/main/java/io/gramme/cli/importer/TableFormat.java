@@ -5,6 +5,7 @@ import io.gramme.cli.output.Console;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
@@ -20,8 +21,10 @@ final class TableFormat implements ImportFormat {
     private final RecordKeys keys;
     private final TableOptions options;
     private final TableLayout layout;
+    private final TableStyle style;
     private final TableColumns columns;
-    private final Dialect likelyDialect;
+    final TableAnalysis analysis;
+    private final List<TableRow> sample = new ArrayList<>();
 
     private interface RowSink {
         /** @param number the row's position among the records, from 1 */
@@ -35,7 +38,8 @@ final class TableFormat implements ImportFormat {
         this.options = options;
         this.layout = layout;
         this.columns = new TableColumns(layout, keys, options, console);
-        this.likelyDialect = Dialect.guess(text.head());
+        this.style = TableStyle.of(text.head());
+        this.analysis = new TableAnalysis(layout, columns, options);
     }
 
     /** A key field that the file's header must have, by which the header is found. */
@@ -47,6 +51,29 @@ final class TableFormat implements ImportFormat {
                 .orElse(null);
     }
 
+    /** Observes every row, and suggests the dialect that settles a failure or a doubtful backslash. */
+    private void observeRows(TableHints hints, Console console) throws IOException {
+        try {
+            readRows("infer types", (number, row) -> {
+                if (number <= SAMPLE_ROWS && row.chars() <= MAX_SAMPLE_CHARS) {
+                    sample.add(row);
+                }
+                analysis.observe(row);
+            });
+            analysis.requireValidRows(console);
+        } catch (CommandFailure failure) {
+            String advice = text.hasBackslash() ? hints.dialectAdvice(layout, analysis.suspectedDialect) : null;
+            throw advice == null ? failure : withRemedy(failure, advice);
+        }
+        Dialect suspected = analysis.suspectedDialect;
+        String advice = suspected == null ? null : hints.dialectAdvice(layout, suspected);
+        // A path such as C:\temp looks like an escape, until another backslash rules that out.
+        if (advice != null || suspected != Dialect.postgres) {
+            String otherwise = "no dialect fits every row; --dialect none reads backslashes as text";
+            analysis.warnOfEscapes(Objects.requireNonNullElse(advice, otherwise), console);
+        }
+    }
+
     /**
      * Reads the whole table to determine the types of its columns, and reports them. Unless an option or the key field
      * confirms the header, any failure may be due to a file without one, and so first suggests {@code --columns}.
@@ -55,38 +82,41 @@ final class TableFormat implements ImportFormat {
             throws IOException {
         String keyField = nameInHeader(keys, options);
         boolean isConfirmed = options.headerLine != null || !options.columns.isEmpty();
+        TableHints hints = new TableHints(text, keys, options);
         try {
-            TableLayout layout =
-                    TableLayout.detect(text.head(), text.input().hasExtension("tsv", "tab"), keyField, options);
+            TableLayout layout = TableLayout.detect(text, keyField, options);
             isConfirmed |= keyField != null
                     && !HeaderCheck.NOT_A_NAME.matcher(keyField).matches();
             TableFormat table = new TableFormat(text, keys, options, layout, console);
-            List<TableRow> sample = new ArrayList<>();
-            TableAnalysis analysis = new TableAnalysis(layout, table.columns);
-            table.readRows("infer types", (number, row) -> {
-                if (number <= SAMPLE_ROWS && row.chars() <= MAX_SAMPLE_CHARS) {
-                    sample.add(row);
-                }
-                analysis.observe(row);
-            });
+            table.observeRows(hints, console);
             boolean isGuessed = !isConfirmed;
-            isConfirmed = isConfirmed || !HeaderCheck.resembles(layout.names(), sample);
+            isConfirmed = isConfirmed || !HeaderCheck.resembles(layout.names(), table.sample);
             if (!isConfirmed) {
                 console.warn(layout.source() + " resembles a record or a comment, but is read as the header; "
+                        + (layout.names().get(0).startsWith("#") ? TableHints.COMMENT_ADVICE + "; " : "")
                         + COLUMNS_ADVICE + "; otherwise, pass --header-line " + layout.line()
                         + ", or the line of the real header");
             }
-            analysis.finish(console);
+            table.analysis.finish(console);
             if (isGuessed && isConfirmed) {
                 console.note(COLUMNS_ADVICE);
             }
             return table;
         } catch (CommandFailure failure) {
-            String advice = COLUMNS_ADVICE + "; otherwise, " + failure.nextStep();
-            throw isConfirmed || failure.nextStep() == null
+            String remedy = hints.failsDueToComments() ? TableHints.COMMENT_ADVICE : failure.nextStep();
+            throw remedy == null
                     ? failure
-                    : new CommandFailure(failure.exitCode(), String.valueOf(failure.getMessage()), advice);
+                    : withRemedy(failure, isConfirmed ? remedy : COLUMNS_ADVICE + "; otherwise, " + remedy);
         }
+    }
+
+    private static CommandFailure withRemedy(CommandFailure failure, String remedy) {
+        return new CommandFailure(failure.exitCode(), String.valueOf(failure.getMessage()), remedy);
+    }
+
+    @Override
+    public long changedCells() {
+        return columns.all().stream().mapToLong(Column::changedCells).sum();
     }
 
     @Override
@@ -116,13 +146,16 @@ final class TableFormat implements ImportFormat {
         String remedy = "close its quote, or split it into several records";
         try (BoundedReader reader = text.reader(label, BoundedReader.MAX_RECORD_CHARS, remedy)) {
             reader.skip(layout.offset());
-            CsvRows in = new CsvRows(reader, Math.max(1, layout.line()), layout.separator(), options, likelyDialect);
+            CsvRows in = new CsvRows(reader, Math.max(1, layout.line()), layout.separator(), options, style);
             long number = 0;
             for (TableRow row = in.next(); row != null; row = in.next()) {
-                if (row.line() > layout.line()
-                        && !unmatchedSkips.remove(row.line())
-                        && !row.firstValue().isEmpty()) {
-                    sink.accept(++number, row);
+                if (row.line() > layout.line() && !unmatchedSkips.remove(row.line())) {
+                    boolean mayBeNulls = keys.fields().isEmpty() && row.cells().size() >= columns.width();
+                    if (!row.firstValue().isEmpty() || (mayBeNulls && options.isExact())) {
+                        sink.accept(++number, row);
+                    } else if (mayBeNulls) {
+                        analysis.observeEmpty(row);
+                    }
                 }
                 reader.startRecord(in.line());
             }

@@ -29,9 +29,20 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
     private static final int MAX_TITLE_LINES = 100;
     private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\"?sep=([^\"\r\n])\"?[,;\t]*[\r\n]");
 
+    static TableLayout detect(ImportText text, @Nullable String keyField, TableOptions options) throws IOException {
+        boolean preferTabs = text.input().hasExtension("tsv", "tab") || options.marksNull();
+        TableLayout layout = detect(text.head(), preferTabs, keyField, options);
+        if (options.dialect == Dialect.postgres && options.separator == null && layout.separator != '\t') {
+            String problem = "the separator is " + layout.quotedSeparator() + ", but PostgreSQL's text format has tabs";
+            throw InputErrors.at(layout.line, problem, "for CSV, pass --exact instead; otherwise, pass --separator");
+        }
+        return layout;
+    }
+
     /** @param head the start of the text */
-    static TableLayout detect(String head, boolean preferTabs, @Nullable String keyField, TableOptions options)
+    private static TableLayout detect(String head, boolean preferTabs, @Nullable String keyField, TableOptions options)
             throws IOException {
+        TableStyle style = TableStyle.of(head);
         Matcher separatorLine = SEPARATOR_LINE.matcher(head);
         Character declared = options.separatorChar();
         String separators = declared != null
@@ -42,9 +53,12 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
         Matcher lineBreak = (options.dialect == Dialect.mysql ? MYSQL_LINE_BREAK : LINE_BREAK).matcher(head);
         for (int line = 1, offset = 0; line <= lastLine; line++, offset = lineBreak.end()) {
             List<TableLayout> matches = new ArrayList<>();
-            for (int i = 0; i < separators.length() && (options.headerLine == null || line == lastLine); i++) {
+            boolean isComment = options.comment != null && head.startsWith(options.comment, offset);
+            lastLine += isComment && options.headerLine == null ? 1 : 0;
+            boolean mayBeHeader = !isComment && (options.headerLine == null || line == lastLine);
+            for (int i = 0; i < separators.length() && mayBeHeader; i++) {
                 char separator = separators.charAt(i);
-                List<String> names = firstRow(head.substring(offset), separator, options);
+                List<String> names = firstRow(head.substring(offset), separator, options, style);
                 boolean hasKey =
                         keyField != null && names.stream().anyMatch(name -> RecordKeys.refersTo(keyField, name));
                 (hasKey ? matches : others).add(new TableLayout(line, offset, separator, names));
@@ -187,13 +201,14 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
                         + " --header-line");
     }
 
-    private static List<String> firstRow(String text, char separator, TableOptions options) throws IOException {
+    private static List<String> firstRow(String text, char separator, TableOptions options, TableStyle style)
+            throws IOException {
         try {
-            TableRow row = new CsvRows(new StringReader(text), 1, separator, options, Dialect.dsbulk).next();
+            TableRow row = new CsvRows(new StringReader(text), 1, separator, options, style).next();
             return row == null
                     ? List.of()
                     : row.cells().stream().map(RecordKeys::trim).toList();
-        } catch (CsvRows.InvalidRow notARow) {
+        } catch (CommandFailure notARow) {
             return List.of();
         }
     }

@@ -7,11 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that settle how a CSV or TSV file is read. */
-final class TableOptions {
+final class TableOptions implements Cloneable {
+    private static final int MAX_COMMENT_CHARS = 100;
+
     @Option(
             names = "--columns",
             paramLabel = "NAME",
@@ -34,6 +37,11 @@ final class TableOptions {
     List<String> nullMarkers = new ArrayList<>();
 
     @Option(
+            names = "--exact",
+            description = "Keeps the spaces around values, empty strings in quotes, and rows of nulls.")
+    boolean exact;
+
+    @Option(
             names = "--quoted-text",
             description = "Reads every cell in quotes as text, even a number or an empty cell.")
     boolean quotedText;
@@ -53,7 +61,9 @@ final class TableOptions {
     @Option(
             names = "--dialect",
             paramLabel = "SOURCE",
-            description = "Reads backslashes as cqlsh, dsbulk or mysql writes them, or as text (none, the default).")
+            description =
+                    "Reads a file exactly as postgres (COPY in text format), mysql, cqlsh or dsbulk wrote it. With none,"
+                            + " the default, backslashes are text.")
     @Nullable
     Dialect dialect;
 
@@ -85,11 +95,40 @@ final class TableOptions {
             description = "Ignores the rows at these lines, such as units or totals.")
     Set<Long> skippedLines = new TreeSet<>();
 
+    @Option(names = "--comment", paramLabel = "TEXT", description = "Ignores the lines that start with this text.")
+    @Nullable
+    String comment;
+
     @Option(names = "--short-rows", description = "Accepts rows that omit their last columns.")
     boolean shortRows;
 
     @Option(names = "--no-quotes", description = "Reads double quotes as ordinary characters.")
     boolean noQuotes;
+
+    /** Whether a program wrote the file, so that it has neither padding nor thousands separators. */
+    boolean hasProgramDialect() {
+        return dialect != null && dialect != Dialect.none;
+    }
+
+    /** Whether the dialect has a marker for null, so that an empty cell is an empty string. */
+    boolean marksNull() {
+        return dialect == Dialect.mysql || dialect == Dialect.postgres;
+    }
+
+    boolean isExact() {
+        return exact || hasProgramDialect();
+    }
+
+    /** A copy with a change, for the trial of a hint. */
+    TableOptions with(Consumer<TableOptions> change) {
+        try {
+            TableOptions copy = (TableOptions) clone();
+            change.accept(copy);
+            return copy;
+        } catch (CloneNotSupportedException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
 
     /** The declared types by column. A column's name may contain an equals sign. */
     Map<String, ColumnType> types() {
@@ -110,6 +149,10 @@ final class TableOptions {
         if (escape != null && (escape == '"' || escape.equals(separatorChar))) {
             throw CommandFailure.usage(
                     "--escape must differ from the quote and the separator; doubled quotes need no option");
+        }
+        if (comment != null && !comment.matches("[^\r\n]{1," + MAX_COMMENT_CHARS + "}")) {
+            throw CommandFailure.usage(
+                    "--comment is " + InputErrors.quote(comment) + "; pass the start of a comment, such as '#'");
         }
         if (headerLine != null && !columns.isEmpty()) {
             throw CommandFailure.usage("--columns and --header-line contradict each other; pass only one of them");

@@ -9,14 +9,19 @@ import org.jspecify.annotations.Nullable;
  * A row of a CSV or TSV file.
  *
  * @param line the line at which it starts
+ * @param cells empty for a comment
  * @param quoted the positions of the cells that are in quotes
- * @param escapeAdvice the remedy if a backslash or quote may mean something else than the options assume
+ * @param trimmed the positions of those that have lost outer spaces
+ * @param emptyStrings the positions of the empty cells that the file distinguishes from null
+ * @param suspectedDialect the likely dialect, if a backslash may mean something else than the options assume
  */
 record TableRow(
         long line,
         List<String> cells,
         BitSet quoted,
-        @Nullable String escapeAdvice) {
+        BitSet trimmed,
+        BitSet emptyStrings,
+        @Nullable Dialect suspectedDialect) {
     String cell(Column column) {
         return column.index < cells.size() ? cells.get(column.index) : "";
     }

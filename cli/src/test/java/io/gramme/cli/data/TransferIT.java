@@ -104,7 +104,9 @@ class TransferIT {
         Map<String, String> first = idsByKey();
         node.requests.clear();
         node.on("PUT /v1/kv/b/k20", 204, Map.of(), "");
-        node.on("GET /v1/kv/b/k19", 200, Map.of(), LINE.formatted(19, 19));
+        for (int i = 0; i < 20; i++) {
+            node.on("GET /v1/kv/b/k" + i, 200, Map.of(), LINE.formatted(i, i));
+        }
         assertThat(run("import", file.toString(), "--outstanding", "4")).isZero();
         assertThat(stderr()).contains("resuming after line 20");
         Map<String, String> second = idsByKey();
@@ -135,7 +137,7 @@ class TransferIT {
     private Path failImportThenFixFile() throws IOException {
         Path file = writeLines(40);
         String original = Files.readString(file);
-        Files.writeString(file, original.replace("\"text\":\"v20\"", "\"text\":\"v20\",\"ttl\":\"soon\""));
+        Files.writeString(file, original.replace("\"text\":\"v20\"", "\"text\":\"v20\",\"ttl\":\"1h\""));
         node.on("PUT /v1/kv/b/k20", 400, Map.of(), "{\"type\":\"x/invalid-parameter\",\"detail\":\"no\"}");
         assertThat(run("import", file.toString(), "--outstanding", "1")).isEqualTo(ExitCodes.ERROR);
         assertThat(stderr()).contains("line 21");

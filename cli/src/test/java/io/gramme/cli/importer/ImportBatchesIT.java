@@ -13,10 +13,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,6 +73,18 @@ class ImportBatchesIT {
         return IntStream.rangeClosed(1, count)
                 .mapToObj(i -> "{'id':" + i + "}\n")
                 .collect(Collectors.joining());
+    }
+
+    private static String results(Stream<String> results) {
+        return results.collect(Collectors.joining(",", "{'results':[", "]}")).replace('\'', '"');
+    }
+
+    private static String stored(int id) {
+        return "{'status':200,'siblings':[{'contentType':'application/json','value':{'id':" + id + "}}]}";
+    }
+
+    private void enqueueSuccesses(int count) {
+        node.enqueue(BATCH, 200, Map.of(), results(Collections.nCopies(count, "{'status':204}").stream()));
     }
 
     @Test
@@ -186,11 +200,59 @@ class ImportBatchesIT {
         Result failed = importText(records(201), "--key-field=id", "--outstanding=16");
         assertThat(failed.code()).isNotZero();
 
-        on(BATCH, 200, "{'results':[{'status':204}]}");
-        on("GET /v1/kv/b/200", 200, "{}");
+        on(BATCH, 200, results(IntStream.rangeClosed(1, 200).mapToObj(ImportBatchesIT::stored)));
+        enqueueSuccesses(1);
         assertThat(importText(records(201), "--key-field=id", "--outstanding=16")
                         .err())
                 .contains("resuming after line 200");
         assertThat(failed.err()).contains("wrote at least 200 values");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            0   | ``                      | true
+            503 | {'type':'x/overloaded'} | false
+            200 | {'results':[]}          | true
+            """)
+    void repeatsAFailedBatchAsABatchOnceASingleWriteHasSucceeded(int status, String body, boolean isRepeat)
+            throws IOException {
+        on(BATCH, status, body);
+        enqueueSuccesses(199);
+        IntStream.rangeClosed(1, 200).forEach(id -> on("PUT /v1/kv/b/" + id, 204, ""));
+
+        assertThat(importText(records(200), "--key-field=id").out()).startsWith("200 values written");
+
+        assertThat(sent("PUT").size()).isOne();
+        JsonNode first = Json.read(sent(BATCH).get(0).body());
+        JsonNode second = Json.read(sent(BATCH).get(1).body());
+        assertThat(second.findValuesAsText("idempotencyKey"))
+                .isEqualTo(first.findValuesAsText("idempotencyKey").subList(1, 200));
+        assertThat(second.findValues("repeat")).hasSize(isRepeat ? 199 : 0);
+    }
+
+    @Test
+    void sendsSingleWritesIfBatchesKeepFailing() throws IOException {
+        on(BATCH, 502, "");
+        IntStream.rangeClosed(1, 20).forEach(id -> on("PUT /v1/kv/b/" + id, 204, ""));
+
+        assertThat(importText(records(20), "--key-field=id").out()).startsWith("20 values written");
+        assertThat(sent(BATCH)).hasSizeLessThanOrEqualTo(4);
+    }
+
+    @Test
+    void aResumedImportComparesItsEarlierRecordsInABatch() throws IOException {
+        IntStream.rangeClosed(1, 4).forEach(id -> on("PUT /v1/kv/b/" + id, 204, ""));
+        on("PUT /v1/kv/b/5", 400, "{'type':'x/invalid-parameter'}");
+        importText(records(5), "--key-field=id", "--outstanding=1");
+        node.requests.clear();
+        on("GET /v1/kv/b/4", 200, stored(4));
+        on(BATCH, 200, results(Stream.of(stored(1), "{'status':404}", stored(7), stored(4), "{'status':204}")));
+        enqueueSuccesses(1);
+
+        Result resumed = importText(records(5), "--key-field=id");
+
+        assertThat(resumed.out()).isEqualTo("3 values written, 0 skipped, from 5 records; 2 imported earlier\n");
+        assertThat(Json.read(sent(BATCH).get(0).body()).findValuesAsText("op"))
+                .containsExactly("get", "get", "get", "get", "put");
     }
 }

@@ -83,7 +83,7 @@ class ImportLossTest {
             de Wit,1.5.2020¶Maes,2.5.2020 | --row-numbers | 0 | ! line 1 resembles…--columns
             oak,?¶Elm,4¶Fir,5¶oak,6 | --row-numbers | 0 | ! line 1 resembles…--columns
             1,Tea¶2,Jam | --key-field 1 | 0 | ! line 1 resembles…--columns
-            ~# by Ann, in May¶Name,Town¶Bo,Mons~ | --row-numbers | 0 | ! line 1 resembles…comment…--header-line
+            ~# by Ann, in May¶Name,Town¶Bo,Mons~ | --row-numbers | 0 | ! line 1 resembles…--comment '#'…--header-line
             2,4¶2,5¶3,6 | --row-numbers | 0 | ! line 1 resembles…--columns…2 of 2 records
             2,4¶2,4 | --row-numbers | 1 | looks like a header…next: if the file has no header, pass --columns
             0,0,x¶1,2,y | --row-numbers | 1 | two columns have the name…next: if the file has no header, pass --columns
@@ -97,7 +97,7 @@ class ImportLossTest {
             Ann,no phone¶Bo,555-1234¶Cy,555-9876 | --row-numbers | 0 | if the file has no header, pass --columns
             a;1,5¶b;2,5 | --columns id,n | 1 | the separator…--separator
             id,n¶a,1 | --columns id,n | 1 | line 1: …looks like a header…omit --columns
-            ~# Stock, May¶a,x¶b,y~ | --columns id,n | 1 | line 1: …--skip-line 1
+            ~# Stock, May¶a,x¶b,y~ | --columns id,n | 1 | line 1: …next: pass --comment '#'
             Our stock,¶a,x¶b,y | --columns id,n | 1 | line 1: …--type id=text…--skip-line 1
             a,1 | --columns k,n | 1 | --columns has no column `id`
             a,1 | --columns id,n --header-line 1 | 2 | pass only one of them
@@ -122,8 +122,8 @@ class ImportLossTest {
     @ParameterizedTest
     @CsvSource(delimiterString = " | ", quoteCharacter = '~', textBlock = """
             id,a,b¶p,x¶q,x,y¶r,x | ~~ | 1 | next: pass --short-rows…--skip-line 2,4 discards 2 of 3 rows
-            1\tx\\¶y¶2\tz | --columns id,n | 1 | next: pass --dialect mysql…--short-rows
-            1\tx\\\ty¶2\tz | --columns id,n | 1 | next: pass --dialect mysql…name the column
+            1\tx\\¶y¶2\tz | --columns id,n | 1 | next: pass --dialect mysql
+            1\tx\\\ty¶2\tz | --columns id,n | 1 | next: pass --dialect mysql
             {`no`:1,`items`:[{`id`:`a`}]}¶{`no`:2,`items`:[]} | ~~ | 1 | next: if the file is one document, pass --array /items…--row-numbers
             id,a¶Sum,x¶Low,y¶Total,z¶Yes,w | ~~ | 1 | next: pass --type id=text…--skip-line 2,4 discards 2 of 4 rows
             id,a¶,x¶p,y¶,z | ~~ | 1 | next: fill it in…--skip-line 2,4 discards 2 of 3 rows
@@ -135,7 +135,7 @@ class ImportLossTest {
             {`a`:{`b`:{`c`:[{`n`:1},{`n`:2}]}}} | --row-numbers | 0 | ! the file is one record…--array /a/b/c
             {`p`:{`n`:1},`q`:{`n`:2}} | --row-numbers | 0 | ! the file is one record…--members
             {`p`:{`id`:1},`q`:{`id`:2}} | ~~ | 1 | next: …--members member
-            {`x`:[1,2],`y`:[3,4]} | --row-numbers | 0 | ! the file is one record…--members
+            {`x`:[1,2],`y`:[3]} | --row-numbers | 0 | ! the file is one record…--members
             {`v`:1,`words`:[`alpha`,`beta`,`gamma`]} | --row-numbers | 0 | ! the file is one record…--array /words
             {`BE`:`Belgium`,`FR`:`France`} | --row-numbers | 0 | ! the file is one record…--members
             {`id`:9,`rows`:[{`id`:1},{`id`:2}]} | ~~ | 0 | ! the file is one record…--array /rows
@@ -158,8 +158,8 @@ class ImportLossTest {
             id,d¶a,9.5.71 | --type d=date:d.M.yy | 0 | ! …2000 to 2099…--type d=date:d.M.yy@
             `id`,`'=n`¶`a`,1 | --quoted-text | 0 | ! line 1: …apostrophe…--keep-formulas
             `id`,`n`¶`'+a`,`x`¶`b`,`y;'@z` | --quoted-text | 0 | ! line 2: …apostrophe…2 rows…--keep-formulas
-            {`id`:{`S`:`a`},`n`:{`N`:`1`}}¶{`id`:{`S`:`a`},`n`:{`N`:`2`}} | --unwrap dynamodb | 1 | 1 of 2 records…next: pass --sort-field…--replace
-            {`id`:{`S`:`a`},`n`:{`N`:`1`}}¶{`id`:{`S`:`a`},`n`:{`N`:`2`}} | --unwrap dynamodb --replace | 0 | 1 of 2 records are ignored
+            {`id`:{`S`:`a`},`n`:{`N`:`1`}}¶{`id`:{`S`:`a`},`n`:{`N`:`2`}} | --unwrap dynamodb | 1 | 1 of 2 records…next: pass --sort-field
+            {`id`:{`S`:`a`},`n`:{`N`:`1`}}¶{`id`:{`S`:`a`},`n`:{`N`:`2`}} | --unwrap dynamodb --replace | 1 | 1 of 2 records…next: pass --sort-field
             """)
     void neverDiscardsOrGuessesSilently(String sample, String options, int exitCode, String message)
             throws IOException {
@@ -179,7 +179,7 @@ class ImportLossTest {
             {`Items`:[],`LastEvaluatedKey`:{}}¶{`Items`:[],`LastEvaluatedKey`:null} | --unwrap dynamodb --array Items | 0 | 0 of 0 records
             $ion_1_0 {Item:{id:`x`}} | --unwrap dynamodb | 1 | Amazon Ion…DynamoDB JSON
             ~~ | --unwrap mongodb | 0 | 0 of 0 records
-            {`x`:{`id`:`y`}} | --members id | 1 | the field `id` appears twice
+            {`x`:{`id`:`y`}} | --members id | 1 | already has the field `id`…--members member
             {`x`:{}}¶[{}] | --members id | 1 | has no object
             """)
     void namesTheCauseOfARefusal(String sample, String options, int exitCode, String message) throws IOException {

@@ -11,6 +11,7 @@ import io.gramme.cli.command.ExitCodes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,8 +87,12 @@ class ImportOutcomesIT {
 
     private void givenStored(String value) {
         node.on("PUT /v1/kv/b/k", 412, Map.of(), "").enqueue("PUT /v1/kv/b/k", 204, Map.of(), "");
+        givenReadable("k", value);
+    }
+
+    private void givenReadable(String key, String value) {
         String sibling = "{'contentType':'application/json','value':" + value + "}";
-        node.on("GET /v1/kv/b/k", 200, Map.of(), json("{'context':'C','siblings':[" + sibling + "]}"));
+        node.on("GET /v1/kv/b/" + key, 200, Map.of(), json("{'context':'C','siblings':[" + sibling + "]}"));
     }
 
     private void refuse(String key, int status, String problem) {
@@ -188,7 +193,7 @@ class ImportOutcomesIT {
         type(lines);
         assertThat(run("import", "-", "--bucket=b", "--outstanding=1").code()).isEqualTo(ExitCodes.ERROR);
         node.on("PUT /v1/kv/b/m", 204, Map.of(), "");
-        node.on("GET /v1/kv/b/l", 200, Map.of(), json("{'siblings':[{'value':2}]}"));
+        givenReadable("l", "2");
         type(lines);
         Result resumed = run("import", "-", "--bucket=b", "--outstanding=1");
         assertThat(resumed.err()).contains("resuming after line 2");
@@ -205,7 +210,7 @@ class ImportOutcomesIT {
         refuse("l", 400, "invalid-parameter");
         assertThat(run(args).code()).isEqualTo(ExitCodes.ERROR);
         node.on("PUT /v1/kv/b/l", 204, Map.of(), "");
-        node.on("GET /v1/kv/b/k", 200, Map.of(), json("{'siblings':[{'value':'ä'}]}"));
+        givenReadable("k", "'ä'");
 
         assertThat(run(args).err()).contains("resuming after line 1");
 
@@ -213,38 +218,95 @@ class ImportOutcomesIT {
     }
 
     @Test
-    void startsOverIfABucketHasLostItsImportedRecords() {
+    void writesARecordAgainThatItsBucketHasLost() {
         String lines = json("{'bucket':'a','key':'k','value':1}\n{'bucket':'b','key':'l','value':2}\n"
                 + "{'bucket':'b','key':'m','value':3}");
         node.on("PUT /v1/kv/a/k", 204, Map.of(), "");
-        node.on("GET /v1/kv/b/l", 200, Map.of(), json("{'siblings':[{'value':2}]}"));
+        givenReadable("l", "2");
         refuse("m", 400, "invalid-parameter");
         type(lines);
         run("import", "-", "--outstanding=1");
         node.on("PUT /v1/kv/b/m", 204, Map.of(), "");
         type(lines);
         Result repeated = run("import", "-", "--outstanding=1");
-        assertThat(repeated.out()).isEqualTo("3 values written, 0 skipped, from 3 lines\n");
-        assertThat(repeated.err()).contains("starting over", "a/k");
+        assertThat(repeated.out()).isEqualTo("2 values written, 0 skipped, from 3 lines; 1 imported earlier\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--replace, 0, 1 values replaced", "--quiet, 4, already has a different value"})
+    void aCheckpointDoesNotHideAValueThatHasChangedSince(String option, int exitCode, String message)
+            throws IOException {
+        String table = "id,n\nk,2\nl,2\nm,2\n";
+        refuse("m", 400, "invalid-parameter");
+        importText(table, "--key-field=id", option);
+        node.on("PUT /v1/kv/b/m", 204, Map.of(), "");
+        givenStored("{'id':'k','n':1}");
+        givenReadable("l", "{'id':'l','n':2}");
+
+        Result resumed = importText(table, "--key-field=id", option);
+
+        assertThat(resumed.out() + resumed.err()).contains(message);
+        assertThat(resumed.code()).isEqualTo(exitCode);
+    }
+
+    /** The prompt for an lww bucket comes between the pass that checks and the one that writes. */
+    @ParameterizedTest
+    @CsvSource({"'l,k', 1", "'k,l,m', 1", "k, 1", "'k,l', 0"})
+    void failsIfTheFileChangesBetweenTwoPasses(String newKeys, int exitCode) throws IOException {
+        setSiblings("lww");
+        System.setProperty("gramme.inTerminal", "true");
+        System.setIn(new ByteArrayInputStream("y\n".getBytes(StandardCharsets.UTF_8)) {
+            @Override
+            public synchronized int read(byte[] bytes, int offset, int length) {
+                try {
+                    Files.writeString(dir.resolve("input"), "id\n" + newKeys.replace(',', '\n'));
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+                return super.read(bytes, offset, length);
+            }
+        });
+
+        Result result = importText("id\nk\nl", "--key-field=id");
+
+        assertThat(result.code()).as(result.err()).isEqualTo(exitCode);
+        assertThat(result.err().contains("changed during the import")).isEqualTo(exitCode == 1);
+        assertThat(puts()).hasSize(exitCode == 1 ? 0 : 2);
     }
 
     @Test
-    void aTokenThatCannotReadResumesWithTheSameRequestIdsAndAWarning() throws IOException {
+    void theSummaryCountsChangedCells() throws IOException {
+        assertThat(importText("id,n\nk, x\n", "--key-field=id", "--quiet").out())
+                .isEqualTo("1 values written, 0 skipped, from 1 records; 1 cells changed, which --exact keeps\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"412, '1 values written, 0 skipped, from 2 lines; 1 imported earlier'", "204, 2 values written"})
+    void aTokenThatCannotReadChecksOnlyThatItsEarlierKeysExist(int status, String summary) throws IOException {
         String lines = line("k", "1") + line("l", "2");
-        node.on("GET /v1/kv/b/k", 403, Map.of(), json("{'type':'x/forbidden'}"));
+        List.of("GET /v1/kv/b/k", "GET /v1/buckets/b")
+                .forEach(read -> node.on(read, 403, Map.of(), json("{'type':'x/forbidden'}")));
         refuse("l", 400, "invalid-parameter");
         importText(lines);
-        assertThat(importText(lines).err()).contains("the token cannot read", "resuming after line 1");
-        assertThat(puts().get(2).headers())
-                .containsEntry("Idempotency-Key", puts().get(1).headers().get("Idempotency-Key"));
+        node.on("PUT /v1/kv/b/k", status, Map.of(), "").on("PUT /v1/kv/b/l", 204, Map.of(), "");
+
+        Result resumed = importText(lines);
+
+        assertThat(resumed.err()).contains("resuming after line 1");
+        assertThat(resumed.err().contains("the token cannot read")).isEqualTo(status == 412);
+        assertThat(resumed.out()).startsWith(summary);
+        List<String> ids =
+                puts().stream().map(put -> put.headers().get("Idempotency-Key")).toList();
+        assertThat(ids).hasSize(4);
+        assertThat(ids.get(2)).as("a node would acknowledge the first id").isNotEqualTo(ids.get(0));
+        assertThat(ids.get(3)).as("this write may have been applied").isEqualTo(ids.get(1));
     }
 
     @Test
-    void aConflictReportsItsKeyAndTheWritesAndLeavesNoCheckpoint() throws IOException {
+    void aConflictReportsItsKeyAndTheWrites() throws IOException {
         givenStored("1");
         Result result = importText("id\nl\nm\nk\n", "--key-field=id");
         assertThat(result.err()).contains("(key \"b/k\")", "wrote at least 2 values", "whole stored value", "expiry");
-        assertThat(dir.resolve("home/progress").toFile().list()).isNullOrEmpty();
     }
 
     @Test

@@ -1,0 +1,65 @@
+package io.gramme.cli.importer;
+
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.output.Console;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the hints that change how a table is split into rows. It reads the whole file with an option to try it. */
+record TableHints(ImportText text, RecordKeys keys, TableOptions options) {
+    static final String COMMENT_ADVICE = "pass --comment '#' to ignore the lines that start with #";
+
+    private static final String BATCH_MODE_ADVICE = "--dialect mysql --null NULL for the output of mysql -B, or ";
+    private static final Pattern COMMENT = Pattern.compile("(?m)^#( |#|$)");
+
+    /** The advice for the first dialect that explains every row and escape, or {@code null} if there is none. */
+    @Nullable
+    String dialectAdvice(TableLayout layout, @Nullable Dialect suspected) throws IOException {
+        if (options.dialect != null) {
+            return null;
+        }
+        Dialect likely = Dialect.guess(text.head());
+        Stream<Dialect> candidates = Stream.of(
+                likely == Dialect.cqlsh ? likely : Dialect.postgres,
+                layout.separator() == '\t' ? Dialect.mysql : Dialect.postgres,
+                Objects.requireNonNullElse(suspected, likely),
+                Dialect.mysql);
+        for (Dialect dialect : candidates.distinct().toList()) {
+            TableFormat table = readWith(copy -> copy.dialect = dialect);
+            if (table != null && table.analysis.suspectedDialect == null) {
+                boolean isBatchMode =
+                        layout.separator() == '\t' && likely != Dialect.mysql && table.analysis.hasMarker("NULL");
+                return "pass " + (isBatchMode ? BATCH_MODE_ADVICE : "") + dialect.advice();
+            }
+        }
+        return null;
+    }
+
+    /** Whether the file is valid without its comments. Short rows are left to a later hint. */
+    boolean failsDueToComments() throws IOException {
+        Consumer<TableOptions> ignoreComments = copy -> copy.comment = "#";
+        return options.comment == null
+                && COMMENT.matcher(text.head()).find()
+                && (readWith(ignoreComments) != null
+                        || readWith(ignoreComments.andThen(copy -> copy.shortRows = true)) != null);
+    }
+
+    /** Returns {@code null} if the table is invalid with this change of the options. */
+    private @Nullable TableFormat readWith(Consumer<TableOptions> change) throws IOException {
+        PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+        Console silent =
+                new Console(nowhere, nowhere, () -> new Console.Options(Console.Format.table, true, false, true));
+        try {
+            return TableFormat.analyze(text, keys, options.with(change), silent);
+        } catch (CommandFailure invalid) {
+            return null;
+        }
+    }
+}

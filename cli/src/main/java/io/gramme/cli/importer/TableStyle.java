@@ -1,0 +1,25 @@
+package io.gramme.cli.importer;
+
+import java.util.regex.Pattern;
+
+/**
+ * What the start of a table reveals about its writer. MySQL escapes neither carriage returns nor, without
+ * {@code ENCLOSED BY}, quotes, so only the other rows show whether such a character belongs to a value.
+ *
+ * @param hasCrlf whether most lines end with CRLF
+ * @param mayEncloseText whether all text below the first line is in quotes, if the separator is a tab
+ */
+record TableStyle(Dialect likelyDialect, boolean hasCrlf, boolean mayEncloseText) {
+    private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\.");
+    private static final Pattern ENCLOSED = Pattern.compile("(?<![^\t\n])\"[^\"]*+\"(?=[\t\r\n])");
+    private static final Pattern NUMBERS_AND_TIMES = Pattern.compile("[-+.:\\deE\\s]*+");
+
+    static TableStyle of(String head) {
+        String plain = ESCAPE.matcher(head).replaceAll("0");
+        String rows = plain.substring(plain.indexOf('\n') + 1, plain.lastIndexOf('\n') + 1);
+        return new TableStyle(
+                Dialect.guess(head),
+                2 * (plain.split("\r\n", -1).length - 1) > plain.split("\n", -1).length - 1,
+                NUMBERS_AND_TIMES.matcher(ENCLOSED.matcher(rows).replaceAll("")).matches());
+    }
+}
