@@ -44,7 +44,7 @@ final class BackupOptions {
     StoreOptions store = new StoreOptions();
 
     /** The given and the saved settings with which the backup was opened. */
-    private Map<String, String> settings = Map.of();
+    Map<String, String> settings = Map.of();
 
     /** Work on an open backup. */
     @FunctionalInterface
@@ -72,11 +72,6 @@ final class BackupOptions {
         } finally {
             downloads.shutdownNow();
         }
-    }
-
-    /** The options with which a machine without saved settings opens the same backup, each after a space. */
-    String toCliArguments() {
-        return StoreOptions.toCliArguments(settings);
     }
 
     boolean isAnyGiven() {

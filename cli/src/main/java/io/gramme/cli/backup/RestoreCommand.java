@@ -176,7 +176,7 @@ final class RestoreCommand implements Callable<Integer> {
     }
 
     private String connectionOptions() {
-        return backup.toCliArguments() + formatOptions(CLUSTER_OPTIONS);
+        return StoreOptions.toCliArguments(backup.settings) + formatOptions(CLUSTER_OPTIONS);
     }
 
     /** Those of the named options that this command has. */

@@ -91,7 +91,7 @@ final class StoreOptions {
         return settings;
     }
 
-    /** The options that have the effect of these settings, each after a space. */
+    /** The options that have the effect of these settings on a machine that has saved none, each after a space. */
     static String toCliArguments(Map<String, String> settings) {
         StringBuilder line = new StringBuilder();
         for (String name : List.of(LOCATION, KEY_FILE, ENDPOINT, REGION, CREDENTIALS, AWS_ROLES, VIRTUAL_HOST)) {

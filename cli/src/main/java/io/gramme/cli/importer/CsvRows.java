@@ -214,10 +214,9 @@ final class CsvRows {
         return peek() == separator || isAtEndOfLine();
     }
 
-    /** MySQL does not escape a carriage return in a value. */
     private boolean isAtEndOfLine() throws IOException {
         int c = peek();
-        return c == '\n' || c == END || (c == '\r' && (!isMysql || (style.hasCrlf() && startsWith("\r\n"))));
+        return c == '\n' || c == END || (c == '\r' && (!style.keepsCr() || (style.hasCrlf() && startsWith("\r\n"))));
     }
 
     private boolean startsWith(String text) throws IOException {
@@ -252,7 +251,7 @@ final class CsvRows {
     private int take() throws IOException {
         int c = peek();
         position += c == END ? 0 : 1;
-        line += (c == '\r' && !isMysql) || (c == '\n' && (previous != '\r' || isMysql)) ? 1 : 0;
+        line += (c == '\r' && !style.keepsCr()) || (c == '\n' && (previous != '\r' || style.keepsCr())) ? 1 : 0;
         previous = c;
         return c;
     }

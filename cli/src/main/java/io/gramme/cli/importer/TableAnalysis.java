@@ -26,6 +26,7 @@ final class TableAnalysis {
     private final AffectedRows escapes = new AffectedRows();
     private final AffectedRows apostrophes = new AffectedRows();
     private final AffectedRows enclosedRows = new AffectedRows();
+    private final AffectedRows carriageReturns = new AffectedRows();
     private final AffectedRows comments = new AffectedRows();
     private final AffectedRows emptyRows = new AffectedRows();
     private final SplitRows splitRows;
@@ -90,6 +91,12 @@ final class TableAnalysis {
                 && !row.quoted().isEmpty()) {
             enclosedRows.add(row.line(), "quotes are removed", "pass --no-quotes, unless the export had ENCLOSED BY");
         }
+        int last = row.cells().size() - 1;
+        if (options.dialect != Dialect.postgres
+                && !row.quoted().get(last)
+                && row.cells().get(last).endsWith("\r")) {
+            carriageReturns.add(row.line(), "a final carriage return is stored", "if line ends are mixed, unify them");
+        }
         if (!options.isExact() && !row.quoted().get(0) && row.cells().get(0).startsWith("# ")) {
             comments.add(row.line(), "a record looks like a comment", TableHints.COMMENT_ADVICE + ", or else --exact");
         }
@@ -144,7 +151,7 @@ final class TableAnalysis {
             console.warn("the first column has no name and only counts the rows, so it is skipped; --rename 1=NAME"
                     + " keeps it, and --skip-column 1 confirms this");
         }
-        List.of(apostrophes, enclosedRows, comments, emptyRows).forEach(rows -> rows.warn(console));
+        List.of(apostrophes, enclosedRows, carriageReturns, comments, emptyRows).forEach(rows -> rows.warn(console));
         columns.all().forEach(column -> column.warnOfCentury(console));
         reportTextAmongNumbers(console);
         reportQuotedNumbers(console);

@@ -38,7 +38,7 @@ final class TableFormat implements ImportFormat {
         this.options = options;
         this.layout = layout;
         this.columns = new TableColumns(layout, keys, options, console);
-        this.style = TableStyle.of(text.head());
+        this.style = TableStyle.of(text.head(), options);
         this.analysis = new TableAnalysis(layout, columns, options);
     }
 
@@ -63,7 +63,7 @@ final class TableFormat implements ImportFormat {
             analysis.requireValidRows(console);
         } catch (CommandFailure failure) {
             String advice = text.hasBackslash() ? hints.dialectAdvice(layout, analysis.suspectedDialect) : null;
-            throw advice == null ? failure : withRemedy(failure, advice);
+            throw withRemedy(failure, advice == null && hints.failsDueToCr() ? TableHints.CR_ADVICE : advice);
         }
         Dialect suspected = analysis.suspectedDialect;
         String advice = suspected == null ? null : hints.dialectAdvice(layout, suspected);
@@ -104,14 +104,15 @@ final class TableFormat implements ImportFormat {
             return table;
         } catch (CommandFailure failure) {
             String remedy = hints.failsDueToComments() ? TableHints.COMMENT_ADVICE : failure.nextStep();
-            throw remedy == null
-                    ? failure
-                    : withRemedy(failure, isConfirmed ? remedy : COLUMNS_ADVICE + "; otherwise, " + remedy);
+            throw withRemedy(
+                    failure, isConfirmed || remedy == null ? remedy : COLUMNS_ADVICE + "; otherwise, " + remedy);
         }
     }
 
-    private static CommandFailure withRemedy(CommandFailure failure, String remedy) {
-        return new CommandFailure(failure.exitCode(), String.valueOf(failure.getMessage()), remedy);
+    private static CommandFailure withRemedy(CommandFailure failure, @Nullable String remedy) {
+        return remedy == null
+                ? failure
+                : new CommandFailure(failure.exitCode(), String.valueOf(failure.getMessage()), remedy);
     }
 
     @Override
@@ -151,7 +152,7 @@ final class TableFormat implements ImportFormat {
             for (TableRow row = in.next(); row != null; row = in.next()) {
                 if (row.line() > layout.line() && !unmatchedSkips.remove(row.line())) {
                     boolean mayBeNulls = keys.fields().isEmpty() && row.cells().size() >= columns.width();
-                    if (!row.firstValue().isEmpty() || (mayBeNulls && options.isExact())) {
+                    if (!row.isEmpty(columns.width()) || (mayBeNulls && options.isExact())) {
                         sink.accept(++number, row);
                     } else if (mayBeNulls) {
                         analysis.observeEmpty(row);

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the hints that change how a table is split into rows. It reads the whole file with an option to try it. */
 record TableHints(ImportText text, RecordKeys keys, TableOptions options) {
     static final String COMMENT_ADVICE = "pass --comment '#' to ignore the lines that start with #";
+    static final String CR_ADVICE = "pass --exact if the carriage returns belong to the values";
 
     private static final String BATCH_MODE_ADVICE = "--dialect mysql --null NULL for the output of mysql -B, or ";
     private static final Pattern COMMENT = Pattern.compile("(?m)^#( |#|$)");
@@ -40,6 +41,12 @@ record TableHints(ImportText text, RecordKeys keys, TableOptions options) {
             }
         }
         return null;
+    }
+
+    boolean failsDueToCr() throws IOException {
+        return !options.isExact()
+                && text.head().matches("(?s).*\r[^\n].*")
+                && readWith(copy -> copy.exact = true) != null;
     }
 
     /** Whether the file is valid without its comments. Short rows are left to a later hint. */

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 record TableLayout(long line, int offset, char separator, List<String> names) {
     static final Pattern LINE_BREAK = Pattern.compile("\r\n?|\n");
 
-    private static final Pattern MYSQL_LINE_BREAK = Pattern.compile("\n");
+    private static final Pattern LINE_FEED = Pattern.compile("\n");
     private static final int MAX_TITLE_LINES = 100;
     private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)\"?sep=([^\"\r\n])\"?[,;\t]*[\r\n]");
 
@@ -42,7 +42,7 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
     /** @param head the start of the text */
     private static TableLayout detect(String head, boolean preferTabs, @Nullable String keyField, TableOptions options)
             throws IOException {
-        TableStyle style = TableStyle.of(head);
+        TableStyle style = TableStyle.of(head, options);
         Matcher separatorLine = SEPARATOR_LINE.matcher(head);
         Character declared = options.separatorChar();
         String separators = declared != null
@@ -50,7 +50,7 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
                 : separatorLine.lookingAt() ? separatorLine.group(1) : preferTabs ? "\t,;|" : ",;\t|";
         int lastLine = options.headerLine == null ? MAX_TITLE_LINES : options.headerLine;
         List<TableLayout> others = new ArrayList<>();
-        Matcher lineBreak = (options.dialect == Dialect.mysql ? MYSQL_LINE_BREAK : LINE_BREAK).matcher(head);
+        Matcher lineBreak = (style.keepsCr() ? LINE_FEED : LINE_BREAK).matcher(head);
         for (int line = 1, offset = 0; line <= lastLine; line++, offset = lineBreak.end()) {
             List<TableLayout> matches = new ArrayList<>();
             boolean isComment = options.comment != null && head.startsWith(options.comment, offset);

@@ -50,6 +50,12 @@ record TableRow(
         return cells.stream().filter(cell -> !cell.isEmpty()).findFirst().orElse("");
     }
 
+    /** A line of spaces is empty too, unless the table has only one column. */
+    boolean isEmpty(int width) {
+        return firstValue().isEmpty()
+                || (cells.size() == 1 && width > 1 && firstValue().isBlank());
+    }
+
     boolean isPhrase() {
         return firstValue().contains(" ")
                 && cells.stream().filter(cell -> !cell.isEmpty()).count() == 1;

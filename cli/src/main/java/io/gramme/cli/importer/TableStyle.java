@@ -3,22 +3,25 @@ package io.gramme.cli.importer;
 import java.util.regex.Pattern;
 
 /**
- * What the start of a table reveals about its writer. MySQL escapes neither carriage returns nor, without
- * {@code ENCLOSED BY}, quotes, so only the other rows show whether such a character belongs to a value.
+ * What the start of a table reveals about its writer. MySQL and pandas write a carriage return as it is, and so does
+ * MySQL a quote without {@code ENCLOSED BY}. Only the other rows show whether such a character belongs to a value.
  *
+ * @param keepsCr whether a carriage return on its own is part of a value
  * @param hasCrlf whether most lines end with CRLF
  * @param mayEncloseText whether all text below the first line is in quotes, if the separator is a tab
  */
-record TableStyle(Dialect likelyDialect, boolean hasCrlf, boolean mayEncloseText) {
+record TableStyle(Dialect likelyDialect, boolean keepsCr, boolean hasCrlf, boolean mayEncloseText) {
     private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\.");
     private static final Pattern ENCLOSED = Pattern.compile("(?<![^\t\n])\"[^\"]*+\"(?=[\t\r\n])");
     private static final Pattern NUMBERS_AND_TIMES = Pattern.compile("[-+.:\\deE\\s]*+");
 
-    static TableStyle of(String head) {
+    static TableStyle of(String head, TableOptions options) {
         String plain = ESCAPE.matcher(head).replaceAll("0");
         String rows = plain.substring(plain.indexOf('\n') + 1, plain.lastIndexOf('\n') + 1);
+        boolean mayHaveCr = options.hasProgramDialect() ? options.dialect == Dialect.mysql : options.exact;
         return new TableStyle(
                 Dialect.guess(head),
+                mayHaveCr && plain.replaceAll("\"[^\"]*+\"", "").contains("\n"),
                 2 * (plain.split("\r\n", -1).length - 1) > plain.split("\n", -1).length - 1,
                 NUMBERS_AND_TIMES.matcher(ENCLOSED.matcher(rows).replaceAll("")).matches());
     }

@@ -48,7 +48,6 @@ class DatabaseExportTest {
     @CsvSource(delimiterString = " | ", quoteCharacter = '~', textBlock = """
             1\t··x·¶2\t¶3\t\\N¶4\t·¶ | --dialect mysql --columns id,v | b/1  {`id`:1,`v`:`··x·`}¶b/2  {`id`:2,`v`:``}¶b/3  {`id`:3,`v`:null}¶b/4  {`id`:4,`v`:`·`}
             1\t`x`¶2\t`y¶3\tz¶ | --dialect mysql --columns id,v | b/1  {`id`:1,`v`:`\\`x\\``}¶b/2  {`id`:2,`v`:`\\`y`}¶b/3  {`id`:3,`v`:`z`}
-            1\tx↵¶2\ty¶ | --dialect mysql --columns id,v | b/1  {`id`:1,`v`:`x\\r`}¶b/2  {`id`:2,`v`:`y`}
             id\tv¶1\tx↵¶2\ty↵¶ | --dialect mysql | b/1  {`id`:1,`v`:`x`}¶b/2  {`id`:2,`v`:`y`}
             1,`·x`¶2,``¶3,\\N¶ | --dialect mysql --columns id,v | b/1  {`id`:1,`v`:`·x`}¶b/2  {`id`:2,`v`:``}¶b/3  {`id`:3,`v`:null}
             a\t1.200¶Total\t2.500¶ | --dialect mysql --columns id,v | b/a  {`id`:`a`,`v`:1.200}¶b/Total  {`id`:`Total`,`v`:2.500}
@@ -58,7 +57,9 @@ class DatabaseExportTest {
             1\t`a\\r\\nb`¶2\t\\\\N¶3\t\\N¶4\t¶ | --dialect postgres --columns id,v | b/1  {`id`:1,`v`:`\\`a\\r\\nb\\``}¶b/2  {`id`:2,`v`:`\\\\N`}¶b/3  {`id`:3,`v`:null}¶b/4  {`id`:4,`v`:``}
             \\N\t\\N¶\t¶x\ty¶ | --dialect postgres --columns a,b --row-numbers | b/1  {`a`:null,`b`:null}¶b/2  {`a`:``,`b`:``}¶b/3  {`a`:`x`,`b`:`y`}
             id,v¶ann,·x·¶ann·,``¶·,¶ | --exact | b/ann  {`id`:`ann`,`v`:`·x·`}¶b/ann·  {`id`:`ann·`,`v`:``}¶b/·  {`id`:`·`,`v`:null}
-            id,v¶1,\tx¶,¶¶2,y¶ | --exact | b/1  {`id`:1,`v`:`\\tx`}¶b/2  {`id`:2,`v`:`y`}
+            id,v↵1,`x¶y`↵2,z↵ | --exact | b/1  {`id`:1,`v`:`x\\ny`}¶b/2  {`id`:2,`v`:`z`}
+            id\tv↵1\tx↵ | --dialect mysql | b/1  {`id`:1,`v`:`x`}
+            id,v¶1,\tx¶,¶··¶2,y¶ | --exact | b/1  {`id`:1,`v`:`\\tx`}¶b/2  {`id`:2,`v`:`y`}
             a,b¶x,1¶,¶¶y,2¶ | --exact --row-numbers | b/1  {`a`:`x`,`b`:1}¶b/2  {`a`:null,`b`:null}¶b/3  {`a`:`y`,`b`:2}
             id\tv¶1\tC:\\temp¶2\tC:\\Users¶ | ~~ | b/1  {`id`:1,`v`:`C:\\\\temp`}¶b/2  {`id`:2,`v`:`C:\\\\Users`}
             id,v¶1,C:\\temp¶ | ~~ | b/1  {`id`:1,`v`:`C:\\\\temp`}
@@ -86,6 +87,7 @@ class DatabaseExportTest {
             id\tv¶1\t`a¶2\t\\N¶ | ~~ | --dialect postgres | b/1  {`id`:1,`v`:`\\`a`}¶b/2  {`id`:2,`v`:null}
             id\tv\tw¶1\ta↵\\nb\tx¶2\tc\ty¶ | ~~ | --dialect mysql | b/1  {`id`:1,`v`:`a\\r\\nb`,`w`:`x`}¶b/2  {`id`:2,`v`:`c`,`w`:`y`}
             id\tv¶1\ta\\nb¶2\tNULL¶ | ~~ | --dialect mysql --null NULL | b/1  {`id`:1,`v`:`a\\nb`}¶b/2  {`id`:2,`v`:null}
+            id,v,w¶1,a↵b,x¶2,c,y¶ | ~~ | --exact | b/1  {`id`:1,`v`:`a\\rb`,`w`:`x`}¶b/2  {`id`:2,`v`:`c`,`w`:`y`}
             ~# Zones¶#¶#id\tv¶BE\tx¶# `more¶FR\ty¶~ | --columns id,v | --comment '#' | b/BE  {`id`:`BE`,`v`:`x`}¶b/FR  {`id`:`FR`,`v`:`y`}
             ~# Zones¶Code,Town¶BE,Mons¶~ | --row-numbers | --comment '#' | b/1  {`Code`:`BE`,`Town`:`Mons`}
             id,v¶a,x¶# one, two¶b,y¶ | ~~ | --comment '#' | b/a  {`id`:`a`,`v`:`x`}¶b/b  {`id`:`b`,`v`:`y`}
@@ -124,6 +126,15 @@ class DatabaseExportTest {
     void offersNoHintThatStoresOtherRecords(String sample, String options, String expected, String unexpected)
             throws IOException {
         assertThat(dryRun(sample, options).err()).contains(expected).doesNotContain(unexpected);
+    }
+
+    /** The file may also mix two kinds of line ends. */
+    @ParameterizedTest
+    @CsvSource({"--dialect mysql", "--exact"})
+    void keepsACarriageReturnAtTheEndOfARowWithAWarning(String option) throws IOException {
+        Result result = dryRun("id\tv¶1\tx↵¶2\ty¶", option);
+        assertThat(result.out()).startsWith(expand("b/1  {`id`:1,`v`:`x\\r`}"));
+        assertThat(result.err()).contains("! line 2: ", "carriage return");
     }
 
     @Test
