@@ -45,7 +45,7 @@ class WarningsReferenceTest {
             Logging 1 only the log is affected
             Membership 1 `shard-stuck`
             MetadataMap 1 the node fetches the map again
-            NodeProcess 2 the node is stopping, and its next start recovers
+            NodeProcess 3 the node is stopping, and its next start recovers; or only one connection has failed
             NodeRegions 1 follows the operator's own command
             NodeShard 1 passes on the alarms of ShardGuard and ShardRepair
             Packing 2 the data stays readable, and damage is reported when it is read
@@ -62,7 +62,6 @@ class WarningsReferenceTest {
             SpanQueue 3 doctor's check of the traces
             Stalls 1 `work-stalled`
             StreamCall 1 the client receives the error
-            StreamSession 1 the client reconnects
             UnjoinedDataDetector 1 `seatless-data`
             """;
 
