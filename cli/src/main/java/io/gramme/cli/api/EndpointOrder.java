@@ -18,6 +18,9 @@ final class EndpointOrder {
 
     private final StartTimes startTimes = new StartTimes(System::nanoTime);
 
+    /** The id that the command's requests name, or an empty string. */
+    volatile String cluster = "";
+
     StartTimes startTimes() {
         return startTimes;
     }

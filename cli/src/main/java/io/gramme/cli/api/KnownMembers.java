@@ -115,7 +115,7 @@ public final class KnownMembers {
     }
 
     /** An endpoint may be a name for a member's address, or the reverse. */
-    private static boolean isAmong(List<URI> members, URI endpoint) {
+    static boolean isAmong(List<URI> members, URI endpoint) {
         return members.contains(endpoint)
                 || members.stream()
                         .anyMatch(member -> member.getPort() == endpoint.getPort()

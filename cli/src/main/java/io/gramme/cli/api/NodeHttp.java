@@ -189,6 +189,17 @@ public final class NodeHttp {
         return order.startTimes();
     }
 
+    /** Makes nodes of other clusters refuse this command's later requests. An empty id has no effect. */
+    void expectCluster(String id) {
+        order.cluster = id;
+    }
+
+    /** Returns the request with the headers that every attempt needs: the cluster's id and a start time. */
+    public CliRequest prepare(URI baseUri, CliRequest request, Duration limit) {
+        String cluster = order.cluster;
+        return startTimes().add(baseUri, cluster.isEmpty() ? request : request.withHeaders(Map.of(CLUSTER_HEADER, cluster)), limit);
+    }
+
     private CliResponse sendToFirst(List<URI> baseUris, CliRequest request) {
         if (!request.isSafe() && baseUris.size() > 1) {
             probe(baseUris);
@@ -383,8 +394,7 @@ public final class NodeHttp {
         if (connection instanceof HttpsURLConnection https) {
             https.setSSLSocketFactory(socketFactory());
         }
-        startTimes()
-                .add(baseUri, request, readTimeout)
+        prepare(baseUri, request, readTimeout)
                 .headersToSend()
                 .forEach((name, value) -> connection.setRequestProperty(name, headerValue(name, value)));
         byte[] body = request.body();
@@ -449,8 +459,7 @@ public final class NodeHttp {
         byte[] body = patch.body();
         Map<String, String> headers = new TreeMap<>();
         Duration limit = timeout.plus(TIMEOUT_MARGIN).plus(CLIENT_STARTUP_MARGIN);
-        startTimes()
-                .add(baseUri, patch, limit)
+        prepare(baseUri, patch, limit)
                 .headersToSend()
                 .forEach((name, value) -> headers.put(name, headerValue(name, value)));
         if (credentials.token() != null) {

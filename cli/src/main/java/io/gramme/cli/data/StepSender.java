@@ -4,15 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.CollectionSupport;
+import io.gramme.cli.api.MemberRoutes;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.RetryPolicy;
-import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import java.net.URI;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class StepSender {
     private static final CliRequest RING_REQUEST = CliRequest.get("/v1/ring");
-    private static final int MAX_OTHER_NODES = 8;
 
     private final CliContext cli;
     private final NodeHttp http;
-    private final String clusterId;
-    private final Deque<URI> otherNodes = new ArrayDeque<>();
+    private final MemberRoutes members;
+    private final boolean hasRegions;
+    private List<URI> nodes = List.of();
     private URI node;
     private boolean retried;
     private boolean isRateLimited;
@@ -39,14 +38,8 @@ final class StepSender {
         CliResponse response = cli.send(RING_REQUEST).orFail();
         JsonNode ring = response.json();
         this.node = response.baseUri();
-        this.clusterId = ring.path("cluster").asText();
-        // Other endpoints may be in other regions.
-        Stream<URI> configured = ring.path("regions").size() > 1 ? Stream.empty() : cli.baseUris().stream();
-        Stream.concat(configured, TargetCluster.liveEndpoints(ring, node).stream())
-                .filter(address -> !address.equals(response.baseUri()))
-                .distinct()
-                .limit(MAX_OTHER_NODES)
-                .forEach(otherNodes::add);
+        this.members = new MemberRoutes(cli, ring);
+        this.hasRegions = ring.path("regions").size() > 1;
     }
 
     /** The address to which the next step goes. */
@@ -78,28 +71,14 @@ final class StepSender {
         return CollectionSupport.requireSupported(response).orFail().json();
     }
 
-    /** Moves to the next node that responds, or stays if there is none. */
+    /** Moves to the next node, or stays if there is none. The members are checked only when the first step fails. */
     private void switchNode() {
-        for (int remaining = otherNodes.size(); remaining > 0; remaining--) {
-            URI candidate = otherNodes.remove();
-            if (servesThisCluster(candidate)) {
-                otherNodes.add(node);
-                node = candidate;
-                return;
-            }
-            otherNodes.add(candidate);
+        if (nodes.isEmpty()) {
+            // Other endpoints may be in other regions.
+            Stream<URI> configured = hasRegions ? Stream.of(node) : cli.baseUris().stream();
+            nodes = Stream.concat(configured, members.find().stream()).distinct().toList();
         }
-    }
-
-    /** Behind a tunnel, a member's advertised address may lead to another cluster, which must not be cleared. */
-    private boolean servesThisCluster(URI candidate) {
-        try {
-            CliResponse response = cli.http().send(candidate, RING_REQUEST);
-            return response.isSuccess()
-                    && response.json().path("cluster").asText().equals(clusterId);
-        } catch (CommandFailure unreachable) {
-            return false;
-        }
+        node = nodes.get((nodes.indexOf(node) + 1) % nodes.size());
     }
 
     /** The cursor of the step after this result, or {@code null} if the work is complete. */
