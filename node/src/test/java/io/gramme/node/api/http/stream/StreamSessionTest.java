@@ -213,6 +213,19 @@ class StreamSessionTest {
     }
 
     @Test
+    void endsAStreamOnlyAfterItsLastResponseHasBeenSent() {
+        StreamFixture.Client client = connect();
+        client.consumesOutput = false;
+        client.send(new Frame.Draining());
+        assertThat(client.ended).isFalse();
+
+        client.consumeAll();
+
+        assertThat(client.responses()).containsExactly("0:400");
+        assertThat(client.ended).isTrue();
+    }
+
+    @Test
     void disconnectsAStalledClientThatKeepsSendingAfterTheEnd() {
         StreamFixture.Client client = connect();
         client.consumesOutput = false;
