@@ -25,7 +25,7 @@ ROWS = 300
 PIECES = [*"a7 \t\n\r\"'\\,;|#=é東😀\x1b\u00a0\u2028", "  ", "\r\n", "\\N", "\\n", "\\.", '\\"', "C:\\temp"]
 NOTES = [None, "", " ", "NULL", "\\N", "NA", "007", "true", '"quoted"', '""', "end\\", "end\r", "# note", "a\tb\nc\td"]
 INTEGERS = [None, 0, -1, 2**53 + 1, 2**63 - 1, 1 - 2**63]
-HINT = re.compile(r"^(?:!|next:) .*?\bpass (--dialect \w+(?: --null \w+)?|--[a-z-]+)", re.MULTILINE)
+HINT = re.compile(r"^(?:!|next:) .*?\bpass (--dialect \w+(?: --null \w+ --no-quotes)?|--[a-z-]+)", re.MULTILINE)
 
 PANDAS_TABLE = """
 import json, pandas

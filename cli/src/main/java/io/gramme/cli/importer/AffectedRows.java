@@ -38,6 +38,10 @@ final class AffectedRows {
         }
     }
 
+    boolean isEmpty() {
+        return count == 0;
+    }
+
     /** Fails if there are any rows. */
     void reject(long allRows) {
         if (count > 0) {

@@ -53,6 +53,7 @@ final class Column {
     private final String jsonName;
     private final boolean quotedText;
     private final boolean isExact;
+    private final boolean hasExactMarkers;
 
     /** The first cells without digits that are not of the column's type, and the number of rows of each. */
     private final Map<String, Long> words = new LinkedHashMap<>();
@@ -85,6 +86,7 @@ final class Column {
         this.name = name;
         this.quotedText = options.quotedText;
         this.isExact = options.isExact();
+        this.hasExactMarkers = options.hasExactMarkers();
         this.jsonName = JsonText.quote(name) + ":";
     }
 
@@ -101,9 +103,12 @@ final class Column {
     }
 
     private boolean isNull(TableRow row) {
-        boolean keepsEmptyString = isExact && row.emptyStrings().get(index) && !isConverted();
-        return (row.cell(this).isEmpty() && !keepsEmptyString)
-                || (nullMarkers.contains(row.cell(this)) && !isQuotedText(row));
+        boolean isMarked =
+                hasExactMarkers && !nullMarkers.isEmpty() && index < row.cells().size();
+        boolean keepsEmptyString = isExact && (isMarked || row.emptyStrings().get(index)) && !isConverted();
+        boolean isText = isQuotedText(row)
+                || (isMarked && row.quoted().get(index) && !row.cell(this).isEmpty() && !isConverted());
+        return (row.cell(this).isEmpty() && !keepsEmptyString) || (nullMarkers.contains(row.cell(this)) && !isText);
     }
 
     /** Whether the user has chosen a type that replaces the text of the cells. */

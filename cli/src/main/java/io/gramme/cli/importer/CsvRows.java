@@ -23,6 +23,9 @@ final class CsvRows {
     private static final String MYSQL_ESCAPES = "\\0bnrtZ'\n\r\t";
     private static final Pattern TEXT_ESCAPE = Pattern.compile("\\\\([\\\\0bfnrtv]|$)");
 
+    /** Outside tab-separated files, a path such as C:\temp is far more common than a value that only looks like one. */
+    private static final Pattern WINDOWS_PATH = Pattern.compile("\\b[A-Za-z]:\\\\(?!\\\\)");
+
     private final Reader in;
     private final char separator;
     private final TableOptions options;
@@ -73,8 +76,9 @@ final class CsvRows {
         BitSet trimmed = new BitSet();
         BitSet emptyStrings = new BitSet();
         if (options.comment != null && startsWith(options.comment)) {
+            cell.setLength(0);
             while (!isAtEndOfLine()) {
-                take();
+                cell.append((char) take());
             }
             take();
         } else {
@@ -86,6 +90,12 @@ final class CsvRows {
             take();
         }
         return new TableRow(rowLine, cells, quoted, trimmed, emptyStrings, suspectedDialect);
+    }
+
+    /** Whether the comment that was just read could be a row of this width, such as one with the key #fff. */
+    boolean commentResemblesRow(int width) {
+        return cell.chars().filter(c -> c == separator).count() + 1 == width
+                && !cell.toString().matches("(?s)\\S{1,2} .*");
     }
 
     private void readCell(List<String> cells, BitSet quoted, BitSet trimmed, BitSet emptyStrings) throws IOException {
@@ -120,9 +130,10 @@ final class CsvRows {
                 && text.equals("\\N")
                 && options.nullMarkers.stream().noneMatch(marker -> marker.endsWith(text))) {
             suspectedDialect = Dialect.mysql;
-        } else if (separator == '\t'
-                && options.escape == null
-                && TEXT_ESCAPE.matcher(text).find()) {
+        } else if (options.escape == null
+                && !(isQuoted && text.indexOf('"') >= 0) // Only CSV doubles its quotes.
+                && TEXT_ESCAPE.matcher(text).find()
+                && (separator == '\t' || !WINDOWS_PATH.matcher(text).find())) {
             suspectedDialect = Dialect.postgres;
         }
     }

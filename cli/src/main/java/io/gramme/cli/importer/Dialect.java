@@ -43,7 +43,7 @@ enum Dialect {
     /** MySQL also writes files that the dialect of PostgreSQL reads. */
     String advice() {
         return this == postgres
-                ? "--dialect postgres if PostgreSQL wrote the file, or --dialect mysql if MySQL or MariaDB did"
+                ? "--dialect postgres for PostgreSQL's text format, but not for its CSV, or --dialect mysql for MySQL or MariaDB"
                 : "--dialect " + this + " if that program wrote the file; the choices are " + List.of(values());
     }
 }

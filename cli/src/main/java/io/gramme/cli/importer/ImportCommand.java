@@ -172,7 +172,7 @@ public final class ImportCommand implements Callable<Integer> {
                     new ImportWrites.Settings(
                             run.resumption, format.hasRecords(), skipExisting, replace, w, plan.recordCount()),
                     cli.console());
-            ShutdownHook hook = new ShutdownHook("report-import", () -> reportStop(writes));
+            ShutdownHook hook = new ShutdownHook("report-import", () -> reportStop(writes, true));
             try (hook) {
                 run.run(
                         plan,
@@ -181,7 +181,7 @@ public final class ImportCommand implements Callable<Integer> {
                         inFlightOr(BulkWriter.DEFAULT_WRITES_IN_FLIGHT));
             } catch (CommandFailure failure) {
                 if (writes.written.get() > 0) {
-                    reportStop(writes);
+                    reportStop(writes, failure.exitCode() != ExitCodes.CONFLICT);
                 }
                 throw failure;
             }
@@ -194,10 +194,11 @@ public final class ImportCommand implements Callable<Integer> {
         return maxInFlight == null ? defaultCount : Math.min(Math.max(1, maxInFlight), MAX_IN_FLIGHT);
     }
 
-    private void reportStop(ImportWrites writes) {
+    private void reportStop(ImportWrites writes, boolean canRepeat) {
         cli.console()
                 .warn("before it stopped, the import wrote at least " + writes.written + " values, which remain"
-                        + clause(writes.replaced.get(), "values replaced") + "; to continue, run the command again");
+                        + clause(writes.replaced.get(), "values replaced")
+                        + (canRepeat ? "; to continue, run the command again" : ""));
     }
 
     private void confirmOverwriting(Set<String> lwwBuckets) {

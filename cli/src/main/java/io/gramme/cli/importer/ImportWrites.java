@@ -41,6 +41,7 @@ final class ImportWrites {
 
     private static final String CONTEXT = "Gramme-Context";
     private static final Map<String, String> IF_ABSENT = Map.of("If-None-Match", "*");
+    private static final int HTTP_TOO_MANY_REQUESTS = 429;
     private static final int MAX_WARNED_BUCKETS = 100;
 
     /** A batch saves nothing on a larger value, and Base64 enlarges it. */
@@ -177,7 +178,9 @@ final class ImportWrites {
             } else if (!isRefused && !outcome.equals("none")) {
                 batched = Batched.UNKNOWN;
             }
-            return status / 100 == 4 ? Outcome.NEEDS_SINGLE_REQUESTS : Outcome.PENDING;
+            // A stalled node refuses the rest of a batch as late, and a rate limit ends it too.
+            boolean isTemporary = status == HttpURLConnection.HTTP_CLIENT_TIMEOUT || status == HTTP_TOO_MANY_REQUESTS;
+            return status / 100 == 4 && !isTemporary ? Outcome.NEEDS_SINGLE_REQUESTS : Outcome.PENDING;
         }
 
         /** Returns whether the key still holds the line. */

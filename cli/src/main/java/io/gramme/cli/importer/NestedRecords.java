@@ -24,7 +24,13 @@ record NestedRecords(RecordKeys keys, Predicate<String> hasKeyFields) {
     /** Prefers records that have the key fields, and then the largest place. */
     Optional<String> advice(String json) {
         if (hasColumns(json)) {
-            return Optional.of(COLUMNS_ADVICE);
+            Map<String, String> members = JsonText.members(json);
+            boolean mayBeRecords = members.values().stream().allMatch(value -> value.startsWith("["))
+                    && Stream.concat(Stream.of("columns"), keys.keyFields().stream())
+                            .noneMatch(members::containsKey);
+            String option = InputErrors.option("--members", nameField(keys, List.of()));
+            return Optional.of(
+                    COLUMNS_ADVICE + (mayBeRecords ? "; otherwise, pass" + option + " if each list is a record" : ""));
         }
         Comparator<Place> order = Comparator.comparing(Place::hasKeys).thenComparingInt(place -> place.json.length());
         return places("", json).max(order).map(place -> {

@@ -12,14 +12,16 @@ import org.jspecify.annotations.Nullable;
 final class SwallowedRows {
     private final TableLayout layout;
     private final List<Column> columns;
+    private final boolean isExact;
     private @Nullable CommandFailure firstSuspect;
 
     /** Whether another value has line breaks, which shows that the file's writer quotes such values. */
     private boolean hasMultilineText;
 
-    SwallowedRows(TableLayout layout, List<Column> columns) {
+    SwallowedRows(TableLayout layout, List<Column> columns, boolean isExact) {
         this.layout = layout;
         this.columns = columns;
+        this.isExact = isExact;
     }
 
     void observe(TableRow row) {
@@ -45,12 +47,16 @@ final class SwallowedRows {
         if (!isCertain && !hasRows) {
             hasMultilineText = true;
         } else if (column == null || !(column.isDeclared() || column.isQuotedText(row))) {
+            String manyRows = "--no-quotes if quotes are ordinary characters";
+            String oneValue = (column == null ? "name the column and set its type" : column.option(ColumnType.TEXT))
+                    + " if this is one value";
             CommandFailure suspect = row.failure(
                     "the quoted value in the column " + (column == null ? index + 1 : InputErrors.quote(column.name))
                             + " seems to contain other rows: " + InputErrors.quote(cell),
-                    "pass --no-quotes if quotes are ordinary characters, or "
-                            + (column == null ? "name the column and set its type" : column.option(ColumnType.TEXT))
-                            + " if this is one value");
+                    "pass "
+                            + (isExact && !isCertain && column != null
+                                    ? oneValue + ", or " + manyRows
+                                    : manyRows + ", or " + oneValue));
             if (isCertain || row.cells().size() < layout.width()) {
                 throw suspect;
             }

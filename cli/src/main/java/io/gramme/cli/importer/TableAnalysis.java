@@ -28,6 +28,7 @@ final class TableAnalysis {
     private final AffectedRows enclosedRows = new AffectedRows();
     private final AffectedRows carriageReturns = new AffectedRows();
     private final AffectedRows comments = new AffectedRows();
+    private final AffectedRows ignoredRecords = new AffectedRows();
     private final AffectedRows emptyRows = new AffectedRows();
     private final SplitRows splitRows;
     private final SwallowedRows swallowedRows;
@@ -41,6 +42,11 @@ final class TableAnalysis {
     @Nullable
     Dialect suspectedDialect;
 
+    boolean hasComment;
+
+    /** Without a header, the first comment that resembles a row is taken for the names of the columns. */
+    private long namesLine;
+
     private boolean hasRecordAfterPhrase;
     private boolean labelsCountRows = true;
     private long rowCount;
@@ -50,7 +56,7 @@ final class TableAnalysis {
         this.splitRows = new SplitRows(columns.width());
         this.layout = layout;
         this.columns = columns;
-        this.swallowedRows = new SwallowedRows(layout, columns.all());
+        this.swallowedRows = new SwallowedRows(layout, columns.all(), options.isExact());
         layout.names().forEach(name -> observeApostrophe(layout.line(), name));
     }
 
@@ -107,6 +113,20 @@ final class TableAnalysis {
         emptyRows.add(row.line(), "a row without values is ignored", "--exact stores such rows");
     }
 
+    /** Receives a line that --comment ignores. */
+    void observeComment(TableRow row, boolean resemblesRow) {
+        hasComment = true;
+        namesLine = resemblesRow && namesLine == 0 && layout.line() == 0 && rowCount == 0 ? row.line() : namesLine;
+        if (resemblesRow && row.line() != namesLine) {
+            ignoredRecords.add(
+                    row.line(), "a comment that looks like a record is ignored", "a longer --comment keeps it");
+        }
+    }
+
+    boolean ignoresRecords() {
+        return !ignoredRecords.isEmpty();
+    }
+
     /** Whether a cell has this text, which other tools write for a missing value. */
     boolean hasMarker(String marker) {
         return columns.all().stream().anyMatch(column -> column.markers.contains(marker));
@@ -151,7 +171,8 @@ final class TableAnalysis {
             console.warn("the first column has no name and only counts the rows, so it is skipped; --rename 1=NAME"
                     + " keeps it, and --skip-column 1 confirms this");
         }
-        List.of(apostrophes, enclosedRows, carriageReturns, comments, emptyRows).forEach(rows -> rows.warn(console));
+        List.of(apostrophes, enclosedRows, carriageReturns, comments, ignoredRecords, emptyRows)
+                .forEach(rows -> rows.warn(console));
         columns.all().forEach(column -> column.warnOfCentury(console));
         reportTextAmongNumbers(console);
         reportQuotedNumbers(console);

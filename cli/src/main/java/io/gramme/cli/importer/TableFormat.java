@@ -67,6 +67,10 @@ final class TableFormat implements ImportFormat {
         }
         Dialect suspected = analysis.suspectedDialect;
         String advice = suspected == null ? null : hints.dialectAdvice(layout, suspected);
+        if (advice != null && suspected == Dialect.postgres && layout.separator() != '\t') {
+            // The file is valid as CSV, which has no escapes.
+            advice = advice.replaceFirst("pass", "pass --dialect none if backslashes are text, as in CSV, or");
+        }
         // A path such as C:\temp looks like an escape, until another backslash rules that out.
         if (advice != null || suspected != Dialect.postgres) {
             String otherwise = "no dialect fits every row; --dialect none reads backslashes as text";
@@ -98,12 +102,18 @@ final class TableFormat implements ImportFormat {
                         + ", or the line of the real header");
             }
             table.analysis.finish(console);
+            if (options.dialect == Dialect.mysql
+                    && table.style.hasCrlf()
+                    && text.head().contains("\r\n")) {
+                console.note("every line ends with CRLF, so these carriage returns are not stored");
+            }
             if (isGuessed && isConfirmed) {
                 console.note(COLUMNS_ADVICE);
             }
             return table;
         } catch (CommandFailure failure) {
-            String remedy = hints.failsDueToComments() ? TableHints.COMMENT_ADVICE : failure.nextStep();
+            String advice = hints.commentAdvice();
+            String remedy = advice == null ? failure.nextStep() : advice;
             throw withRemedy(
                     failure, isConfirmed || remedy == null ? remedy : COLUMNS_ADVICE + "; otherwise, " + remedy);
         }
@@ -151,6 +161,9 @@ final class TableFormat implements ImportFormat {
             long number = 0;
             for (TableRow row = in.next(); row != null; row = in.next()) {
                 if (row.line() > layout.line() && !unmatchedSkips.remove(row.line())) {
+                    if (row.cells().isEmpty()) {
+                        analysis.observeComment(row, in.commentResemblesRow(columns.width()));
+                    }
                     boolean mayBeNulls = keys.fields().isEmpty() && row.cells().size() >= columns.width();
                     if (!row.isEmpty(columns.width()) || (mayBeNulls && options.isExact())) {
                         sink.accept(++number, row);

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -17,7 +18,9 @@ record TableHints(ImportText text, RecordKeys keys, TableOptions options) {
     static final String COMMENT_ADVICE = "pass --comment '#' to ignore the lines that start with #";
     static final String CR_ADVICE = "pass --exact if the carriage returns belong to the values";
 
-    private static final String BATCH_MODE_ADVICE = "--dialect mysql --null NULL for the output of mysql -B, or ";
+    private static final String BATCH_MODE_ADVICE =
+            "--dialect mysql --null NULL --no-quotes for the output of mysql -B, or ";
+    private static final String NULL_ADVICE = "; for CSV that only writes \\N for null, pass --exact --null '\\N'";
     private static final Pattern COMMENT = Pattern.compile("(?m)^#( |#|$)");
 
     /** The advice for the first dialect that explains every row and escape, or {@code null} if there is none. */
@@ -37,7 +40,8 @@ record TableHints(ImportText text, RecordKeys keys, TableOptions options) {
             if (table != null && table.analysis.suspectedDialect == null) {
                 boolean isBatchMode =
                         layout.separator() == '\t' && likely != Dialect.mysql && table.analysis.hasMarker("NULL");
-                return "pass " + (isBatchMode ? BATCH_MODE_ADVICE : "") + dialect.advice();
+                return "pass " + (isBatchMode ? BATCH_MODE_ADVICE : "") + dialect.advice()
+                        + (likely == Dialect.mysql && layout.separator() != '\t' ? NULL_ADVICE : "");
             }
         }
         return null;
@@ -49,13 +53,31 @@ record TableHints(ImportText text, RecordKeys keys, TableOptions options) {
                 && readWith(copy -> copy.exact = true) != null;
     }
 
-    /** Whether the file is valid without its comments. Short rows are left to a later hint. */
-    boolean failsDueToComments() throws IOException {
-        Consumer<TableOptions> ignoreComments = copy -> copy.comment = "#";
-        return options.comment == null
-                && COMMENT.matcher(text.head()).find()
-                && (readWith(ignoreComments) != null
-                        || readWith(ignoreComments.andThen(copy -> copy.shortRows = true)) != null);
+    /**
+     * The advice that makes the file valid by ignoring comments but no records, or {@code null} if there is none. Short
+     * rows are left to a later hint.
+     */
+    @Nullable
+    String commentAdvice() throws IOException {
+        if (options.comment != null || !COMMENT.matcher(text.head()).find()) {
+            return null;
+        }
+        for (String start : List.of("#", "# ")) {
+            Consumer<TableOptions> ignoreComments = copy -> copy.comment = start;
+            TableFormat table = readWith(ignoreComments);
+            if (table == null) {
+                table = readWith(ignoreComments.andThen(copy -> copy.shortRows = true));
+                boolean needsComment =
+                        table != null && (table.analysis.hasComment || readWith(copy -> copy.shortRows = true) == null);
+                table = needsComment ? table : null;
+            }
+            if (table != null && !table.analysis.ignoresRecords()) {
+                return start.equals("#")
+                        ? COMMENT_ADVICE
+                        : "pass --comment '# ' to ignore the lines that start with # and a space";
+            }
+        }
+        return null;
     }
 
     /** Returns {@code null} if the table is invalid with this change of the options. */

@@ -115,6 +115,11 @@ final class TableOptions implements Cloneable {
         return dialect == Dialect.mysql || dialect == Dialect.postgres;
     }
 
+    /** Whether a marker of --null must be without quotes, and takes the place of the empty cell, as in PostgreSQL's CSV. */
+    boolean hasExactMarkers() {
+        return exact && escape == null && !hasProgramDialect();
+    }
+
     boolean isExact() {
         return exact || hasProgramDialect();
     }

@@ -7,12 +7,17 @@ import java.util.regex.Pattern;
  * MySQL a quote without {@code ENCLOSED BY}. Only the other rows show whether such a character belongs to a value.
  *
  * @param keepsCr whether a carriage return on its own is part of a value
- * @param hasCrlf whether most lines end with CRLF
+ * @param hasCrlf whether all line breaks outside quotes are CRLF
  * @param mayEncloseText whether all text below the first line is in quotes, if the separator is a tab
  */
 record TableStyle(Dialect likelyDialect, boolean keepsCr, boolean hasCrlf, boolean mayEncloseText) {
     private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\.");
     private static final Pattern ENCLOSED = Pattern.compile("(?<![^\t\n])\"[^\"]*+\"(?=[\t\r\n])");
+
+    /** The start of a file may end inside quotes. */
+    private static final Pattern QUOTED = Pattern.compile("(?<![^,;|\t\n\"])\"[^\"]*+\"?");
+
+    private static final Pattern BARE_LINE_FEED = Pattern.compile("(?<!\r)\n");
     private static final Pattern NUMBERS_AND_TIMES = Pattern.compile("[-+.:\\deE\\s]*+");
 
     static TableStyle of(String head, TableOptions options) {
@@ -22,7 +27,7 @@ record TableStyle(Dialect likelyDialect, boolean keepsCr, boolean hasCrlf, boole
         return new TableStyle(
                 Dialect.guess(head),
                 mayHaveCr && plain.replaceAll("\"[^\"]*+\"", "").contains("\n"),
-                2 * (plain.split("\r\n", -1).length - 1) > plain.split("\n", -1).length - 1,
+                !BARE_LINE_FEED.matcher(QUOTED.matcher(plain).replaceAll("0")).find(),
                 NUMBERS_AND_TIMES.matcher(ENCLOSED.matcher(rows).replaceAll("")).matches());
     }
 }

@@ -48,7 +48,11 @@ class DatabaseExportTest {
     @CsvSource(delimiterString = " | ", quoteCharacter = '~', textBlock = """
             1\t··x·¶2\t¶3\t\\N¶4\t·¶ | --dialect mysql --columns id,v | b/1  {`id`:1,`v`:`··x·`}¶b/2  {`id`:2,`v`:``}¶b/3  {`id`:3,`v`:null}¶b/4  {`id`:4,`v`:`·`}
             1\t`x`¶2\t`y¶3\tz¶ | --dialect mysql --columns id,v | b/1  {`id`:1,`v`:`\\`x\\``}¶b/2  {`id`:2,`v`:`\\`y`}¶b/3  {`id`:3,`v`:`z`}
-            id\tv¶1\tx↵¶2\ty↵¶ | --dialect mysql | b/1  {`id`:1,`v`:`x`}¶b/2  {`id`:2,`v`:`y`}
+            id\tv↵¶1\tx↵¶2\ty↵¶ | --dialect mysql | b/1  {`id`:1,`v`:`x`}¶b/2  {`id`:2,`v`:`y`}
+            id,v,n↵¶1,`a¶``b``¶c`,5↵¶ | --exact | b/1  {`id`:1,`v`:`a\\n\\`b\\`\\nc`,`n`:5}
+            1,`a\\¶b¶c¶d`,5↵¶ | --dialect mysql --columns id,v,n | b/1  {`id`:1,`v`:`a\\nb\\nc\\nd`,`n`:5}
+            id,v¶1,NULL¶2,¶3,`NULL`¶ | --exact --null NULL | b/1  {`id`:1,`v`:null}¶b/2  {`id`:2,`v`:``}¶b/3  {`id`:3,`v`:`NULL`}
+            id\tv¶1\t`{``a``:``x\\ny``}`¶ | ~~ | b/1  {`id`:1,`v`:`{\\`a\\`:\\`x\\\\ny\\`}`}
             1,`·x`¶2,``¶3,\\N¶ | --dialect mysql --columns id,v | b/1  {`id`:1,`v`:`·x`}¶b/2  {`id`:2,`v`:``}¶b/3  {`id`:3,`v`:null}
             a\t1.200¶Total\t2.500¶ | --dialect mysql --columns id,v | b/a  {`id`:`a`,`v`:1.200}¶b/Total  {`id`:`Total`,`v`:2.500}
             1\t7¶2\t¶ | --dialect mysql --columns id,v --type v=number | b/1  {`id`:1,`v`:7}¶b/2  {`id`:2,`v`:null}
@@ -86,7 +90,10 @@ class DatabaseExportTest {
             id\tv¶1\ta\\tb¶2\t\\N¶ | --null '\\N' | --dialect postgres | b/1  {`id`:1,`v`:`a\\tb`}¶b/2  {`id`:2,`v`:null}
             id\tv¶1\t`a¶2\t\\N¶ | ~~ | --dialect postgres | b/1  {`id`:1,`v`:`\\`a`}¶b/2  {`id`:2,`v`:null}
             id\tv\tw¶1\ta↵\\nb\tx¶2\tc\ty¶ | ~~ | --dialect mysql | b/1  {`id`:1,`v`:`a\\r\\nb`,`w`:`x`}¶b/2  {`id`:2,`v`:`c`,`w`:`y`}
-            id\tv¶1\ta\\nb¶2\tNULL¶ | ~~ | --dialect mysql --null NULL | b/1  {`id`:1,`v`:`a\\nb`}¶b/2  {`id`:2,`v`:null}
+            id\tv¶1\ta\\nb¶2\tNULL¶ | ~~ | --dialect mysql --null NULL --no-quotes | b/1  {`id`:1,`v`:`a\\nb`}¶b/2  {`id`:2,`v`:null}
+            id,v¶#fff,white¶red,red¶# 2 rows¶ | ~~ | --comment '# ' | b/#fff  {`id`:`#fff`,`v`:`white`}¶b/red  {`id`:`red`,`v`:`red`}
+            id,v¶1,`Main St¶Mons, BE`¶2,x¶ | --exact | --type v=text | b/1  {`id`:1,`v`:`Main St\\nMons, BE`}¶b/2  {`id`:2,`v`:`x`}
+            {`p`:[1,2],`q`:[3,4]} | ~~ | --members id | b/p  {`id`:`p`,`value`:[1,2]}¶b/q  {`id`:`q`,`value`:[3,4]}
             id,v,w¶1,a↵b,x¶2,c,y¶ | ~~ | --exact | b/1  {`id`:1,`v`:`a\\rb`,`w`:`x`}¶b/2  {`id`:2,`v`:`c`,`w`:`y`}
             ~# Zones¶#¶#id\tv¶BE\tx¶# `more¶FR\ty¶~ | --columns id,v | --comment '#' | b/BE  {`id`:`BE`,`v`:`x`}¶b/FR  {`id`:`FR`,`v`:`y`}
             ~# Zones¶Code,Town¶BE,Mons¶~ | --row-numbers | --comment '#' | b/1  {`Code`:`BE`,`Town`:`Mons`}
@@ -111,7 +118,11 @@ class DatabaseExportTest {
             {`columns`:[`id`,`v`],`index`:[0],`data`:[[1,`x`]]} | --row-numbers | one object per record | --members
             {`id`:{`0`:1,`1`:2},`v`:{`0`:`x`,`1`:`y`}} | ~~ | one object per record | JSON Pointer
             {`id`:{`0`:1,`1`:2},`v`:{`0`:`x`,`1`:`y`}} | --row-numbers | one object per record | --members
-            {`n`:[1,2],`v`:[`x`,`y`]} | ~~ | one object per record | --members
+            {`id`:[1,2],`v`:[`x`,`y`]} | ~~ | one object per record | --members
+            id,v,w¶1,`a¶## Steps`,x¶2,b¶ | ~~ | pass --short-rows | --comment
+            id,v¶#fff,white¶red,red¶ | --comment '#' | line 2: a comment that looks like a record | cells changed
+            id,v¶1,`a\\nb`¶2,`C:\\\\temp`¶ | ~~ | as in CSV, or --dialect mysql | cells changed
+            id,v¶1,\\N¶ | ~~ | --exact --null '\\N' | cells changed
             {`log`:[{`text`:`a`}]} | ~~ | name a field | --array
             {`p`:{`id`:1}} | --members id | --members member | remove one
             id,v,w¶1,a¶b,x¶2,c,y¶ | ~~ | line break | pass --short-rows
@@ -132,7 +143,7 @@ class DatabaseExportTest {
     @ParameterizedTest
     @CsvSource({"--dialect mysql", "--exact"})
     void keepsACarriageReturnAtTheEndOfARowWithAWarning(String option) throws IOException {
-        Result result = dryRun("id\tv¶1\tx↵¶2\ty¶", option);
+        Result result = dryRun("id\tv¶1\tx↵¶2\ty↵¶3\tz↵¶", option);
         assertThat(result.out()).startsWith(expand("b/1  {`id`:1,`v`:`x\\r`}"));
         assertThat(result.err()).contains("! line 2: ", "carriage return");
     }

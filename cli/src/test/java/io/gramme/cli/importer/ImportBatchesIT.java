@@ -230,6 +230,17 @@ class ImportBatchesIT {
         assertThat(second.findValues("repeat")).hasSize(isRepeat ? 199 : 0);
     }
 
+    @ParameterizedTest
+    @CsvSource({"408", "429"})
+    void repeatsTheOperationsThatANodeRefusedForNowAsABatch(int status) throws IOException {
+        on(BATCH, 200, results(Collections.nCopies(200, "{'status':" + status + "}").stream()));
+        enqueueSuccesses(199);
+        IntStream.rangeClosed(1, 200).forEach(id -> on("PUT /v1/kv/b/" + id, 204, ""));
+
+        assertThat(importText(records(200), "--key-field=id").out()).startsWith("200 values written");
+        assertThat(sent("PUT").size()).isOne();
+    }
+
     @Test
     void sendsSingleWritesIfBatchesKeepFailing() throws IOException {
         on(BATCH, 502, "");

@@ -306,7 +306,9 @@ class ImportOutcomesIT {
     void aConflictReportsItsKeyAndTheWrites() throws IOException {
         givenStored("1");
         Result result = importText("id\nl\nm\nk\n", "--key-field=id");
-        assertThat(result.err()).contains("(key \"b/k\")", "wrote at least 2 values", "whole stored value", "expiry");
+        assertThat(result.err())
+                .contains("(key \"b/k\")", "wrote at least 2 values", "whole stored value", "expiry")
+                .doesNotContain("run the command again");
     }
 
     @Test
