@@ -311,14 +311,16 @@ public final class Cluster {
                                 context,
                                 null,
                                 WriteRequest.Options.DEFAULT,
-                                BUDGET_MILLIS,
                                 "write",
-                                Deadline.NONE),
+                                Deadline.after(BUDGET_MILLIS)),
                         result -> {});
     }
 
     /** Reads with the default options. */
     public Call<ReadResult> read(int machine, Key key) {
-        return node(machine).read(new ReadRequest(key, null, null, BUDGET_MILLIS, false, null, "read"), result -> {});
+        return node(machine)
+                .read(
+                        new ReadRequest(key, null, null, Deadline.after(BUDGET_MILLIS), false, null, "read"),
+                        result -> {});
     }
 }

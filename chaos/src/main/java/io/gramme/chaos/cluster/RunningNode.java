@@ -154,9 +154,9 @@ public final class RunningNode {
 
     /** @param startByMillis as in {@code Gramme-Start-By}, or 0 for none */
     public Call<WriteResult> write(WriteRequest request, long startByMillis, Consumer<WriteResult> listener) {
-        Deadline.Limits limits = new Deadline.Limits(request.budgetMillis(), 0, startByMillis);
+        Deadline.Limits limits = new Deadline.Limits(request.deadline().timeoutMillis(), 0, startByMillis);
         return call(
-                request.budgetMillis(),
+                request.deadline().timeoutMillis(),
                 onResult -> node.coordinator(0)
                         .execute(request.withDeadline(inspector.pauses(0).deadline(limits)), onResult),
                 tap.onWrite(this, request).andThen(listener));
@@ -165,7 +165,7 @@ public final class RunningNode {
     /** Sends a read to this node. The result arrives asynchronously, or never. */
     public Call<ReadResult> read(ReadRequest request, Consumer<ReadResult> listener) {
         return call(
-                request.budgetMillis(),
+                request.deadline().timeoutMillis(),
                 onResult -> node.coordinator(0).execute(request, onResult),
                 tap.onRead(this, request).andThen(listener));
     }
@@ -173,11 +173,12 @@ public final class RunningNode {
     /** Sends a request for a strong key to this node. The result arrives asynchronously, or never. */
     public Call<StrongResult> executeStrong(StrongRequest request, Consumer<StrongResult> listener) {
         return call(
-                request.budgetMillis(),
+                request.deadline().timeoutMillis(),
                 onResult -> node.coordinator(0)
                         .execute(
                                 request.command().isChange()
-                                        ? request.withDeadline(deadline(request.budgetMillis()))
+                                        ? request.withDeadline(
+                                                deadline(request.deadline().timeoutMillis()))
                                         : request,
                                 onResult),
                 listener);

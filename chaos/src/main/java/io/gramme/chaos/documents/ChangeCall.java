@@ -165,9 +165,8 @@ final class ChangeCall {
                 request.context(),
                 request.id(),
                 request.options().withRetryStatus(mark),
-                budgetMillis,
                 request.requestId(),
-                Deadline.NONE);
+                Deadline.after(budgetMillis));
     }
 
     private void onResult(int attempt, int machine, WriteRequest sent, WriteResult result) {

@@ -195,9 +195,8 @@ public final class DocumentClients {
                         patch.preconditions(),
                         random.nextInt(12) == 0 && !patch.deletes(),
                         RegionQuorums.choose(cluster, random)),
-                Cluster.BUDGET_MILLIS,
                 change.requestId(),
-                Deadline.NONE);
+                Deadline.after(Cluster.BUDGET_MILLIS));
         if (isAtLevel5() && random.nextInt(6) == 0) {
             change.reserialized = patch.reserializedMutation(expiryMillis, sender != null);
         }
@@ -255,7 +254,7 @@ public final class DocumentClients {
         long startNanos = nowNanos();
         long wallMillis = node.wallMillis();
         Integer r = random.nextInt(3) == 0 ? 1 + random.nextInt(3) : null;
-        ReadRequest request = new ReadRequest(key, r, null, Cluster.BUDGET_MILLIS, false, null, "read")
+        ReadRequest request = new ReadRequest(key, r, null, Deadline.after(Cluster.BUDGET_MILLIS), false, null, "read")
                 .withRegions(RegionQuorums.choose(cluster, random));
         Call<ReadResult> call = node.read(request, result -> {
             ViewConditions conditions = readConditions(

@@ -7,7 +7,6 @@ import io.gramme.chaos.oracle.PagedQuery;
 import io.gramme.chaos.oracle.ResponderTracker;
 import io.gramme.chaos.oracle.Responders;
 import io.gramme.chaos.reach.CoverageEvent;
-import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.Coordinator;
@@ -144,9 +143,8 @@ final class DocumentScan implements Coordinator {
                 sent.context(),
                 sent.id(),
                 sent.options(),
-                sent.budgetMillis(),
                 patch.change.requestId(),
-                Deadline.NONE);
+                sent.deadline());
         Consumer<WriteResult> observer = clients.registerAttempt(patch.change, trackedRequest, machine);
         node.node().coordinator(0).execute(trackedRequest, observer.andThen(result -> {
             if (result instanceof WriteResult.Written && undeleted.remove(key)) {

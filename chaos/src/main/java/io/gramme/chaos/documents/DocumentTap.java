@@ -71,7 +71,7 @@ public final class DocumentTap implements MessageTap {
                 return;
             } else if (message instanceof Forward forward) {
                 DocumentChange change = clients.changeOf(
-                        ForwardCodec.decode(forward.body(), 1, new RequestTimeline(), startByMillis -> Deadline.NONE));
+                        ForwardCodec.decode(forward.body(), new RequestTimeline(), startByMillis -> Deadline.NONE));
                 if (change != null) {
                     change.forwards++;
                 }

@@ -87,9 +87,8 @@ public final class DocumentWorkload {
                 null,
                 null,
                 WriteRequest.Options.DEFAULT,
-                Cluster.BUDGET_MILLIS,
                 change.requestId(),
-                Deadline.NONE);
+                Deadline.after(Cluster.BUDGET_MILLIS));
         Call<WriteResult> call =
                 clients.cluster().node(machine).write(request, clients.registerAttempt(change, request, machine));
         clients.cluster().runUntil(Duration.ofMillis(Cluster.BUDGET_MILLIS), call::isDone);

@@ -103,9 +103,8 @@ final class RetryPatterns {
                 null,
                 id,
                 WriteRequest.Options.DEFAULT,
-                Cluster.BUDGET_MILLIS,
                 patch.change.requestId(),
-                Deadline.NONE);
+                Deadline.after(Cluster.BUDGET_MILLIS));
         clients.trackCall(
                 clients.cluster().node(machine).write(request, clients.registerAttempt(patch.change, request, machine)),
                 machine);

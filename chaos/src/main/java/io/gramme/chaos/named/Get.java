@@ -1,6 +1,7 @@
 package io.gramme.chaos.named;
 
 import io.gramme.chaos.cluster.Cluster;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -60,7 +61,8 @@ final class Get {
     }
 
     ReadResult execute() {
-        ReadRequest request = new ReadRequest(key, r, pr, Cluster.BUDGET_MILLIS, consistent, readAfter, "play");
+        ReadRequest request =
+                new ReadRequest(key, r, pr, Deadline.after(Cluster.BUDGET_MILLIS), consistent, readAfter, "play");
         return fixture.cluster().await(fixture.cluster().node(machine).read(request, result -> {}));
     }
 

@@ -107,9 +107,8 @@ final class Put {
                                 context,
                                 id,
                                 options,
-                                budgetMillis,
                                 "play",
-                                Deadline.NONE),
+                                Deadline.after(budgetMillis)),
                         startByMillis,
                         result -> {});
     }

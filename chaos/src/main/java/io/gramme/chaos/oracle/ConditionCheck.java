@@ -33,7 +33,7 @@ public final class ConditionCheck {
     /** The response's context is that of the quorum read, unless a second owner recognized a forwarded attempt. */
     private void checkFresh(LogicalWrite write, WriteRequest request, WriteResult.Written written, String region) {
         boolean mayBeRepeated = reads.responderTracker().hadLocalFault()
-                || request.budgetMillis() < Cluster.BUDGET_MILLIS
+                || request.deadline().timeoutMillis() < Cluster.BUDGET_MILLIS
                 || reads.responderTracker().hasRegions();
         if (!mayBeRepeated || !CausalContext.of(written.dot(), 0).covers(written.context())) {
             Responders responders = reads.responderTracker()

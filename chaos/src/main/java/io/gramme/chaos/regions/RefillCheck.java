@@ -4,6 +4,7 @@ import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.oracle.ResponderTracker;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.replication.coordinator.ListPosition;
 import io.gramme.node.replication.coordinator.ListRequest;
@@ -135,8 +136,8 @@ public final class RefillCheck {
 
     private void checkRead(RunningNode node, ExpectedChange change) {
         int majority = Objects.requireNonNull(node.ring()).ownersOf(change.key).size() / 2 + 1;
-        ReadRequest request =
-                new ReadRequest(change.key, majority, majority, Cluster.BUDGET_MILLIS, false, null, "read");
+        ReadRequest request = new ReadRequest(
+                change.key, majority, majority, Deadline.after(Cluster.BUDGET_MILLIS), false, null, "read");
         node.read(request, result -> {
             if (change.deleted ? result instanceof ReadResult.Found : result instanceof ReadResult.NotFound) {
                 problems.add("a read on " + node.machine() + " misses " + change + ": "

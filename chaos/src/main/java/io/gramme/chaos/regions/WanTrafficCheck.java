@@ -1,6 +1,5 @@
 package io.gramme.chaos.regions;
 
-import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.oracle.BucketHistory;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.admission.Deadline;
@@ -75,8 +74,8 @@ final class WanTrafficCheck {
     /** A forwarding node tries the next owner after half of a short timeout, which may be less than a round trip. */
     void onForward(ForwardMessage.Forward forward, BucketHistory buckets) {
         try {
-            WriteRequest request = ForwardCodec.decode(
-                    forward.body(), Cluster.BUDGET_MILLIS, new RequestTimeline(), startByMillis -> Deadline.NONE);
+            WriteRequest request =
+                    ForwardCodec.decode(forward.body(), new RequestTimeline(), startByMillis -> Deadline.NONE);
             if (buckets.allSettings(request.key()).regions(request.options().regions(), true) != RegionQuorum.LOCAL) {
                 allowedRepeats.merge(request.key(), 1, Integer::sum);
             }

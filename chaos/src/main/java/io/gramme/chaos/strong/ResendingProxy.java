@@ -75,10 +75,9 @@ final class ResendingProxy implements RetriedCall.Port {
                 request.key(),
                 request.command(),
                 attempt,
-                request.budgetMillis(),
                 "copy",
                 new RequestTimeline(),
-                Deadline.NONE);
+                Deadline.after(request.deadline().timeoutMillis()));
     }
 
     private void flood(Key key, Randomness random, Runnable onEnd) {

@@ -124,7 +124,7 @@ final class RetriedCall {
         StrongRequest.Attempt attempt =
                 id == null ? StrongRequest.Attempt.NO_RETRY : new StrongRequest.Attempt(id, sinceVersion, repeat);
         StrongRequest request =
-                new StrongRequest(key, command, attempt, budgetMillis, "strong", new RequestTimeline(), Deadline.NONE);
+                new StrongRequest(key, command, attempt, "strong", new RequestTimeline(), Deadline.after(budgetMillis));
         unresolved++;
         waiting = true;
         port.after(number == 1 ? behavior.delayMillis : 0, () -> {

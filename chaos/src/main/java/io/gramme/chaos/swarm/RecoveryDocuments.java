@@ -63,9 +63,8 @@ final class RecoveryDocuments {
                 null,
                 new RequestId(random.nextLong(), random.nextLong()),
                 WriteRequest.Options.DEFAULT,
-                Cluster.BUDGET_MILLIS,
                 "increment",
-                Deadline.NONE);
+                Deadline.after(Cluster.BUDGET_MILLIS));
         attempted.merge(counter, 1, Integer::sum);
         node.write(request, result -> {
             if (result instanceof WriteResult.Written written

@@ -157,9 +157,8 @@ final class RecoveryPhase {
                 context,
                 null,
                 WriteRequest.Options.DEFAULT,
-                Cluster.BUDGET_MILLIS,
                 "delete",
-                Deadline.NONE);
+                Deadline.after(Cluster.BUDGET_MILLIS));
         survivorCheck.onDeleted(key);
         cluster.await(node.write(request, result -> {}));
     }

@@ -61,7 +61,8 @@ final class ResponseChecks {
     /** Registers an attempt that is about to be sent, and returns the observer of its result. */
     Consumer<WriteResult> onWrite(LogicalWrite write, WriteRequest request, String region) {
         observeSoleOwners(write.key());
-        LogicalWrite.Attempt attempt = oracle.beginAttempt(write, nowNanos(), request.budgetMillis());
+        LogicalWrite.Attempt attempt =
+                oracle.beginAttempt(write, nowNanos(), request.deadline().timeoutMillis());
         AckCheck.StartCounts startCounts = acks.startCounts();
         long startNanos = nowNanos();
         settings.onSent(write);

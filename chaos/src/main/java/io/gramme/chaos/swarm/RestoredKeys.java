@@ -149,15 +149,16 @@ final class RestoredKeys {
 
     private void read(Key key, @Nullable Integer r, Consumer<String> onValues) {
         RunningNode node = randomNode.get();
-        calls.add(node.read(new ReadRequest(key, r, null, Cluster.BUDGET_MILLIS, false, null, "read"), result -> {
-            String values = result instanceof ReadResult.Found found ? text(found.view()) : "[]";
-            if (deleted.contains(key) && values.contains(OLD_FIELD) && !isStaleHint(key, result)) {
-                problems.accept(
-                        node.machine() + " returned the deleted value of " + key + " after a restore: " + values);
-            } else if (!(result instanceof RequestFailure)) {
-                onValues.accept(values);
-            }
-        }));
+        calls.add(node.read(
+                new ReadRequest(key, r, null, Deadline.after(Cluster.BUDGET_MILLIS), false, null, "read"), result -> {
+                    String values = result instanceof ReadResult.Found found ? text(found.view()) : "[]";
+                    if (deleted.contains(key) && values.contains(OLD_FIELD) && !isStaleHint(key, result)) {
+                        problems.accept(node.machine() + " returned the deleted value of " + key + " after a restore: "
+                                + values);
+                    } else if (!(result instanceof RequestFailure)) {
+                        onValues.accept(values);
+                    }
+                }));
     }
 
     /** A hint alone can satisfy R=1. That read is merely stale as long as the delete has not been purged. */
@@ -194,9 +195,8 @@ final class RestoredKeys {
                 context,
                 null,
                 WriteRequest.Options.DEFAULT,
-                Cluster.BUDGET_MILLIS,
                 "write",
-                Deadline.NONE);
+                Deadline.after(Cluster.BUDGET_MILLIS));
         calls.add(node.write(request, result -> {
             if (result instanceof WriteResult.Written acknowledged) {
                 onWritten.accept(acknowledged);

@@ -219,9 +219,8 @@ final class Workload {
                 null,
                 null,
                 WriteRequest.Options.DEFAULT,
-                Cluster.BUDGET_MILLIS,
                 "write",
-                Deadline.NONE);
+                Deadline.after(Cluster.BUDGET_MILLIS));
         Call<WriteResult> call = cluster.node(machine).write(request, observe(request, null, regionOf(machine)));
         open.put(call, machine);
         return call;
@@ -291,7 +290,7 @@ final class Workload {
                         op.key,
                         op.namesQuorums ? (Integer) Math.max(2, r) : r == 0 ? null : (Integer) r,
                         op.namesQuorums || pr > 0 ? (Integer) pr : null,
-                        randomTimeoutMillis(op.random),
+                        Deadline.after(randomTimeoutMillis(op.random)),
                         consistent,
                         session,
                         "read")
@@ -315,7 +314,8 @@ final class Workload {
 
     /** Reads in a session with the bucket's settings. The machine must be running. */
     Call<ReadResult> read(int machine, Key key, CausalContext session) {
-        ReadRequest request = new ReadRequest(key, null, null, Cluster.BUDGET_MILLIS, false, session, "read");
+        ReadRequest request =
+                new ReadRequest(key, null, null, Deadline.after(Cluster.BUDGET_MILLIS), false, session, "read");
         return send(machine, request, "after healing", result -> {});
     }
 
@@ -448,9 +448,8 @@ final class Workload {
                 write.context(),
                 write.id(),
                 options,
-                randomTimeoutMillis(op.random),
                 "write",
-                Deadline.NONE);
+                Deadline.after(randomTimeoutMillis(op.random)));
         Consumer<WriteResult> observer = responses.onWrite(write, request, regionOf(machine));
         Call<WriteResult> call = cluster.node(machine).write(request, result -> {
             observer.accept(result);

@@ -125,15 +125,14 @@ final class BackupFixture {
                 context,
                 null,
                 WriteRequest.Options.DEFAULT,
-                Cluster.BUDGET_MILLIS,
                 "write",
-                Deadline.NONE);
+                Deadline.after(Cluster.BUDGET_MILLIS));
         assertThat(cluster.await(node().write(request, result -> {}))).isInstanceOf(WriteResult.Written.class);
     }
 
     StrongResult.Applied apply(Key key, StrongCommand command) {
         StrongRequest request = new StrongRequest(
-                key, command, StrongRequest.Attempt.NO_RETRY, 10_000, "strong", new RequestTimeline(), Deadline.NONE);
+                key, command, StrongRequest.Attempt.NO_RETRY, "strong", new RequestTimeline(), Deadline.after(10_000));
         StrongResult result = cluster.await(node().executeStrong(request, unused -> {}));
         assertThat(result).isInstanceOf(StrongResult.Applied.class);
         return (StrongResult.Applied) result;

@@ -133,7 +133,7 @@ class SlowReadsTest {
         Key key = KEYS.get(KEYS.size() - 1);
         Mutation delete = Mutation.of(Content.deletion(cluster.node(0).wallMillis()), true);
         WriteRequest write =
-                new WriteRequest(key, delete, null, null, WriteRequest.Options.DEFAULT, 50, "late", Deadline.NONE);
+                new WriteRequest(key, delete, null, null, WriteRequest.Options.DEFAULT, "late", Deadline.after(50));
 
         WriteResult result = cluster.await(cluster.node(0).write(write, unused -> {}));
 
@@ -184,10 +184,9 @@ class SlowReadsTest {
                 Key.of("cart", "total").strong(),
                 command,
                 StrongRequest.Attempt.NO_RETRY,
-                Cluster.BUDGET_MILLIS,
                 "strong",
                 new RequestTimeline(),
-                Deadline.NONE);
+                Deadline.after(Cluster.BUDGET_MILLIS));
         return cluster.node(0).executeStrong(request, result -> {});
     }
 

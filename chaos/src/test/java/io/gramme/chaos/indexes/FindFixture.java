@@ -185,14 +185,13 @@ final class FindFixture {
                 context == null || context.isEmpty() ? null : context,
                 null,
                 options,
-                budgetMillis,
                 "write",
-                Deadline.NONE);
+                Deadline.after(budgetMillis));
         assertThat(cluster.await(node().write(request, result -> {}))).isInstanceOf(WriteResult.Written.class);
     }
 
     LiveView get(Key key) {
-        ReadRequest request = new ReadRequest(key, r, null, budgetMillis, false, null, "read");
+        ReadRequest request = new ReadRequest(key, r, null, Deadline.after(budgetMillis), false, null, "read");
         ReadResult result = cluster.await(node().read(request, unused -> {}));
         assertThat(result).isNotInstanceOf(RequestFailure.class);
         return result instanceof ReadResult.Found found ? found.view() : new LiveView(List.of(), CausalContext.EMPTY);

@@ -69,9 +69,8 @@ class RegionOraclesTest {
                 null,
                 null,
                 WriteRequest.Options.DEFAULT.withRegions(regions),
-                Cluster.BUDGET_MILLIS,
                 "write",
-                Deadline.NONE);
+                Deadline.after(Cluster.BUDGET_MILLIS));
     }
 
     private WriteResult.Written write(WriteRequest request, Consumer<WriteResult> observer) {

@@ -196,9 +196,8 @@ public final class DocumentFixture {
                     context,
                     id,
                     new WriteRequest.Options(w, null, conditions, false).withRetryStatus(attempt),
-                    budgetMillis,
                     "test",
-                    Deadline.NONE);
+                    Deadline.after(budgetMillis));
             node.control()
                     .execute(() -> node.coordinator(0)
                             .execute(

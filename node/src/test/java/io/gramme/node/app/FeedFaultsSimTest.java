@@ -195,9 +195,8 @@ class FeedFaultsSimTest {
                 null,
                 null,
                 WriteRequest.Options.DEFAULT,
-                2_000,
                 "write",
-                Deadline.NONE);
+                Deadline.after(2_000));
         node(0).node.control().execute(() -> node(0).node.coordinator(0).execute(write, result -> {}));
         fixture.run(Duration.ofMillis(100));
 

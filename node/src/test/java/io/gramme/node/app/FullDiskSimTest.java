@@ -201,9 +201,8 @@ class FullDiskSimTest {
                 null,
                 null,
                 WriteRequest.Options.DEFAULT,
-                2_000,
                 "put",
-                Deadline.NONE);
+                Deadline.after(2_000));
         List<WriteResult> results = new ArrayList<>();
         coordinator.node.control().execute(() -> coordinator.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("a write", () -> !results.isEmpty());
@@ -212,7 +211,7 @@ class FullDiskSimTest {
 
     private ReadResult read(Process coordinator, Key key) {
         List<ReadResult> results = new ArrayList<>();
-        ReadRequest request = new ReadRequest(key, null, null, 2_000, false, null, "get");
+        ReadRequest request = new ReadRequest(key, null, null, Deadline.after(2_000), false, null, "get");
         coordinator.node.control().execute(() -> coordinator.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("a read", () -> !results.isEmpty());
         return results.get(0);

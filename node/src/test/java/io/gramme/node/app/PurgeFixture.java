@@ -103,7 +103,7 @@ public final class PurgeFixture {
     void putAlone(int nodeIndex, Key key, String value) {
         Mutation put = new Mutation.Put(Content.value(bytes(value), "text/plain", wallMillis(nodeIndex)));
         WriteRequest.Options options = new WriteRequest.Options(1, null, Preconditions.NONE, false);
-        write(nodeIndex, new WriteRequest(key, put, null, null, options, 2_000, "write", Deadline.NONE));
+        write(nodeIndex, new WriteRequest(key, put, null, null, options, "write", Deadline.after(2_000)));
     }
 
     public void putExpiring(int nodeIndex, Key key, String value, Duration ttl) {
@@ -119,7 +119,7 @@ public final class PurgeFixture {
 
     void write(int nodeIndex, Key key, Mutation mutation, @Nullable CausalContext context) {
         WriteRequest request = new WriteRequest(
-                key, mutation, context, null, WriteRequest.Options.DEFAULT, 2_000, "write", Deadline.NONE);
+                key, mutation, context, null, WriteRequest.Options.DEFAULT, "write", Deadline.after(2_000));
         write(nodeIndex, request);
     }
 
@@ -154,7 +154,7 @@ public final class PurgeFixture {
     public ReadResult read(int nodeIndex, Key key, @Nullable Integer r) {
         List<ReadResult> results = new ArrayList<>();
         Node node = nodes.get(nodeIndex).node;
-        ReadRequest request = new ReadRequest(key, r, null, 2_000, false, null, "get");
+        ReadRequest request = new ReadRequest(key, r, null, Deadline.after(2_000), false, null, "get");
         node.control().execute(() -> node.coordinator(0).execute(request, results::add));
         cluster.runUntil("a response", () -> !results.isEmpty());
         return results.get(0);

@@ -104,9 +104,8 @@ public final class PurgeResidue {
                 null,
                 null,
                 WriteRequest.Options.DEFAULT,
-                20_000,
                 "write",
-                Deadline.NONE);
+                Deadline.after(20_000));
         coordinator
                 .node
                 .control()

@@ -38,9 +38,8 @@ class QuorumMetricsSimTest {
                 written.context(),
                 null,
                 WriteRequest.Options.DEFAULT,
-                2_000,
                 "delete",
-                Deadline.NONE);
+                Deadline.after(2_000));
         nodes.get(1).kill();
         nodes.get(2).kill();
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.SimCluster.Process;
 import io.gramme.node.app.SimCluster.Spec;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.background.Task;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -184,7 +185,7 @@ class RepairSimTest {
     }
 
     private static ReadResult read(SimCluster cluster, Process process, Key key, int r) {
-        ReadRequest request = new ReadRequest(key, r, null, 1_000, false, null, "get");
+        ReadRequest request = new ReadRequest(key, r, null, Deadline.after(1_000), false, null, "get");
         List<ReadResult> results = new ArrayList<>();
         process.node.control().execute(() -> process.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("a response", () -> !results.isEmpty());

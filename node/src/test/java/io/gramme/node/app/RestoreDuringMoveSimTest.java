@@ -140,10 +140,9 @@ class RestoreDuringMoveSimTest {
                 key,
                 StrongCommand.add(1, 0),
                 StrongRequest.Attempt.NO_RETRY,
-                2_000,
                 "add",
                 new RequestTimeline(),
-                Deadline.NONE);
+                Deadline.after(2_000));
         nodes.get(0)
                 .ports
                 .control()

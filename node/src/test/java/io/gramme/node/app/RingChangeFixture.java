@@ -166,7 +166,7 @@ public final class RingChangeFixture {
                 ValueBytes.of(value.getBytes(StandardCharsets.UTF_8)), "text/plain", coordinator.clock.wallMillis());
         WriteRequest.Options options = new WriteRequest.Options(w, null, Preconditions.NONE, false);
         WriteRequest request =
-                new WriteRequest(key, Mutation.of(content, false), null, null, options, 2_000, "put", Deadline.NONE);
+                new WriteRequest(key, Mutation.of(content, false), null, null, options, "put", Deadline.after(2_000));
         List<WriteResult> results = new ArrayList<>();
         coordinator.node.control().execute(() -> coordinator.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("an answer", () -> !results.isEmpty());
@@ -175,7 +175,7 @@ public final class RingChangeFixture {
 
     /** Reads through a node. If {@code r} is 1, one reply suffices, and the node's own arrives first. */
     public static ReadResult get(SimCluster cluster, Process coordinator, Key key, @Nullable Integer r) {
-        ReadRequest request = new ReadRequest(key, r, null, 2_000, false, null, "get");
+        ReadRequest request = new ReadRequest(key, r, null, Deadline.after(2_000), false, null, "get");
         List<ReadResult> results = new ArrayList<>();
         coordinator.node.control().execute(() -> coordinator.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("an answer", () -> !results.isEmpty());

@@ -59,9 +59,8 @@ class ServingSimTest {
                 null,
                 null,
                 WriteRequest.Options.DEFAULT,
-                2_000,
                 "put",
-                Deadline.NONE);
+                Deadline.after(2_000));
         List<WriteResult> results = new ArrayList<>();
         coordinator.node.control().execute(() -> coordinator.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("an answer", () -> !results.isEmpty());
@@ -69,7 +68,7 @@ class ServingSimTest {
     }
 
     private static ReadResult get(SimCluster cluster, Process coordinator, Key key) {
-        ReadRequest request = new ReadRequest(key, null, null, 2_000, false, null, "get");
+        ReadRequest request = new ReadRequest(key, null, null, Deadline.after(2_000), false, null, "get");
         List<ReadResult> results = new ArrayList<>();
         coordinator.node.control().execute(() -> coordinator.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("an answer", () -> !results.isEmpty());

@@ -113,9 +113,8 @@ public final class SimLoad {
                 writer.context,
                 null,
                 WriteRequest.Options.DEFAULT,
-                TIMEOUT_MILLIS,
                 "put",
-                Deadline.NONE);
+                Deadline.after(TIMEOUT_MILLIS));
         boolean[] completed = {false};
         coordinator
                 .node
@@ -163,7 +162,7 @@ public final class SimLoad {
     }
 
     private String read(Process coordinator, Key key) {
-        ReadRequest request = new ReadRequest(key, null, null, TIMEOUT_MILLIS, false, null, "get");
+        ReadRequest request = new ReadRequest(key, null, null, Deadline.after(TIMEOUT_MILLIS), false, null, "get");
         List<ReadResult> results = new ArrayList<>();
         coordinator.node.control().execute(() -> coordinator.node.coordinator(0).execute(request, results::add));
         cluster.runUntil("a read", () -> !results.isEmpty());

@@ -240,10 +240,9 @@ final class SpareFixture {
                 KEYS.get(0).strong(),
                 StrongCommand.add(1, 0),
                 StrongRequest.Attempt.NO_RETRY,
-                10_000,
                 "add",
                 new RequestTimeline(),
-                Deadline.NONE);
+                Deadline.after(10_000));
         node.control().execute(() -> node.coordinator(0).execute(add, results::add));
         await("a response", () -> !results.isEmpty());
         assertThat(results.get(0)).isInstanceOf(StrongResult.Applied.class);

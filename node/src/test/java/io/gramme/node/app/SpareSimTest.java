@@ -346,8 +346,8 @@ class SpareSimTest {
     private static void delete(SpareFixture fixture, Key key) {
         Process process = fixture.node(0);
         Mutation delete = new Mutation.Delete(process.clock.wallMillis(), true);
-        WriteRequest request =
-                new WriteRequest(key, delete, null, null, WriteRequest.Options.DEFAULT, 2_000, "delete", Deadline.NONE);
+        WriteRequest request = new WriteRequest(
+                key, delete, null, null, WriteRequest.Options.DEFAULT, "delete", Deadline.after(2_000));
         List<WriteResult> results = new ArrayList<>();
         process.node.control().execute(() -> process.node.coordinator(0).execute(request, results::add));
         fixture.await("a response", () -> !results.isEmpty());

@@ -113,7 +113,7 @@ public final class StrongNode {
         Call call = new Call();
         Node node = process().node;
         StrongRequest request =
-                new StrongRequest(key, command, attempt, timeoutMillis, "test", new RequestTimeline(), Deadline.NONE);
+                new StrongRequest(key, command, attempt, "test", new RequestTimeline(), Deadline.after(timeoutMillis));
         node.control()
                 .execute(() -> node.coordinator(0).execute(request, result -> {
                     call.result = result;

@@ -78,10 +78,9 @@ class TraceSimTest {
                     null,
                     null,
                     WriteRequest.Options.DEFAULT,
-                    2_000,
                     "r",
                     new RequestTimeline(nowNanos, nowNanos, span),
-                    Deadline.NONE);
+                    Deadline.after(2_000));
             coordinator.node.coordinator(0).execute(request, results::add);
         });
         cluster.run(Duration.ofSeconds(1));

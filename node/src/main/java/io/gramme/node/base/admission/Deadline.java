@@ -1,21 +1,28 @@
 package io.gramme.node.base.admission;
 
 import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.Invariants;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time until which one change may get its version (decision 79). A request gets it from the {@link PauseDetector} of
- * the event loop on which it enters. Every place that creates a version or edits a replicated map takes it as an
- * argument, and checks it in the task that makes the change. Thread-safe.
+ * The time limit of one request (decision 79). Its response is <em>due</em> one timeout after this node has read it. A
+ * change may get its version only until the deadline has <em>passed</em>. That can be earlier, because it counts from
+ * the earliest time at which the change can have arrived, and its client can end it.
+ *
+ * <p>A change gets its deadline from the {@link PauseDetector} of the event loop on which it enters. Every place that
+ * creates a version or edits a replicated map takes it as an argument, and checks it in the task that makes the change.
+ * Thread-safe.
  */
 public final class Deadline {
-    /** For reads, and for the node's own work, which no later request can have superseded. */
-    public static final Deadline NONE = new Deadline(null, 0, Limits.of(0));
+    /** For this node's own edits, which no later request can have superseded. */
+    public static final Deadline NONE = after(Integer.MAX_VALUE);
 
     private final @Nullable PauseDetector pauses;
     private final long arrivalNanos;
     private final long arrivalWallMillis;
     private final Limits limits;
+    private final boolean isStarted;
+    private final long dueNanos;
     private volatile boolean abandoned;
 
     /**
@@ -29,33 +36,69 @@ public final class Deadline {
         public static Limits of(long timeoutMillis) {
             return new Limits(timeoutMillis, 0, 0);
         }
-
-        /** Returns what is left of these limits after a wait. */
-        public Limits after(long waitedMillis) {
-            return waitedMillis == 0
-                    ? this
-                    : new Limits(timeoutMillis - waitedMillis, peerWaitMillis - waitedMillis, startByMillis);
-        }
     }
 
     /** @param waitedNanos how long the request may have waited before this node read it */
-    Deadline(@Nullable PauseDetector pauses, long waitedNanos, Limits limits) {
+    Deadline(PauseDetector pauses, long waitedNanos, Limits limits) {
+        long nowNanos = pauses.clock().monotonicNanos();
         this.pauses = pauses;
-        this.arrivalNanos = pauses == null ? 0 : pauses.clock().monotonicNanos() - waitedNanos;
-        this.arrivalWallMillis = pauses == null ? 0 : pauses.clock().localWallMillis() - waitedNanos / 1_000_000;
+        this.arrivalNanos = nowNanos - waitedNanos;
+        this.arrivalWallMillis = pauses.clock().localWallMillis() - waitedNanos / 1_000_000;
         this.limits = limits;
+        this.isStarted = true;
+        this.dueNanos = nowNanos + limits.timeoutMillis * 1_000_000;
     }
 
-    private Deadline(Deadline original) {
+    private Deadline(long timeoutMillis) {
+        this.pauses = null;
+        this.arrivalNanos = 0;
+        this.arrivalWallMillis = 0;
+        this.limits = Limits.of(timeoutMillis);
+        this.isStarted = false;
+        this.dueNanos = 0;
+    }
+
+    private Deadline(Deadline original, long dueNanos) {
         this.pauses = original.pauses;
         this.arrivalNanos = original.arrivalNanos;
         this.arrivalWallMillis = original.arrivalWallMillis;
         this.limits = original.limits;
+        this.isStarted = true;
+        this.dueNanos = dueNanos;
+    }
+
+    /**
+     * Returns the deadline of a read, or of this node's own work, which never passes. Its timeout starts when a
+     * coordinator receives the request, so a watch can send the same request again.
+     */
+    public static Deadline after(long timeoutMillis) {
+        return new Deadline(timeoutMillis);
+    }
+
+    /** Returns this deadline if its timeout has started, and otherwise a copy whose timeout starts now. */
+    public Deadline started(long nowNanos) {
+        return isStarted ? this : new Deadline(this, nowNanos + limits.timeoutMillis * 1_000_000);
+    }
+
+    /** The monotonic time at which the response is due. */
+    public long dueNanos() {
+        Invariants.check(isStarted, "the timeout of a request has not started");
+        return dueNanos;
+    }
+
+    /** Returns 0 or less once the response is due. */
+    public int millisUntilDue(long nowNanos) {
+        return (int) ((dueNanos() - nowNanos) / 1_000_000);
+    }
+
+    /** The whole timeout, however much of it has elapsed. */
+    public int timeoutMillis() {
+        return (int) limits.timeoutMillis;
     }
 
     /** Returns a copy that the client cannot end early. */
     public Deadline irrevocable() {
-        return new Deadline(this);
+        return new Deadline(this, dueNanos());
     }
 
     /** Ends the deadline, because the client has closed its connection or cancelled the request. */
@@ -71,7 +114,7 @@ public final class Deadline {
         return remainingMillis() <= 0;
     }
 
-    /** The time that is left; 0 or less once the deadline has passed. */
+    /** The time within which a change must get its version; 0 or less once the deadline has passed. */
     public long remainingMillis() {
         if (pauses == null) {
             return Integer.MAX_VALUE;

@@ -120,11 +120,14 @@ public final class PauseDetector {
 
     /** Returns the deadline of a request that has just been read completely. */
     public Deadline deadline(Deadline.Limits limits) {
-        return deadline(clock.monotonicNanos(), limits);
+        return deadline(clock.monotonicNanos(), 0, limits);
     }
 
-    /** @param firstReadNanos when this node began to read the request; the stalls since then count too */
-    public Deadline deadline(long firstReadNanos, Deadline.Limits limits) {
+    /**
+     * @param firstReadNanos when this node began to read the request; the stalls since then count too
+     * @param heldMillis how long the request's latest bytes have waited for their turn on their connection
+     */
+    public Deadline deadline(long firstReadNanos, long heldMillis, Deadline.Limits limits) {
         long nowNanos = observe();
         long waitedNanos = 0;
         if (openWindows > 0 || lastClosedNanos - firstReadNanos > 0) {
@@ -135,7 +138,7 @@ public final class PauseDetector {
                 }
             }
         }
-        return new Deadline(this, waitedNanos, limits);
+        return new Deadline(this, waitedNanos + heldMillis * 1_000_000, limits);
     }
 
     /** Whether the requests that are read now may have waited in a stall. */

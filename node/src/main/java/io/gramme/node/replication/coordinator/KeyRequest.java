@@ -37,16 +37,9 @@ public interface KeyRequest<R> {
         return 0;
     }
 
-    /** The remaining time. */
-    int budgetMillis();
+    Deadline deadline();
 
-    /** The time until which a change may get its version. */
-    default Deadline deadline() {
-        return Deadline.NONE;
-    }
-
-    /** Returns a copy of this request with another remaining time. */
-    KeyRequest<R> withBudget(int millis);
+    KeyRequest<R> withDeadline(Deadline deadline);
 
     /** Returns the failure as a result of this request. */
     R failed(RequestFailure failure);

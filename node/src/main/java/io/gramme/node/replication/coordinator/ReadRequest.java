@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.buckets.RegionQuorum;
@@ -14,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param key the key to read
  * @param r an explicit number of required responses, or {@code null} for the default of the bucket or the replica set
  * @param pr how many of R must be owners, or {@code null} for the default
- * @param budgetMillis the remaining time
  * @param consistent whether R owners must store the merged record before the coordinator responds
  * @param readAfter a context that the result must cover, or {@code null}
  * @param requestId identifies the request in logs; at most 64 characters
@@ -25,7 +25,7 @@ public record ReadRequest(
         Key key,
         @Nullable Integer r,
         @Nullable Integer pr,
-        int budgetMillis,
+        Deadline deadline,
         boolean consistent,
         @Nullable CausalContext readAfter,
         String requestId,
@@ -37,12 +37,12 @@ public record ReadRequest(
             Key key,
             @Nullable Integer r,
             @Nullable Integer pr,
-            int budgetMillis,
+            Deadline deadline,
             boolean consistent,
             @Nullable CausalContext readAfter,
             String requestId,
             RequestTimeline timeline) {
-        this(key, r, pr, budgetMillis, consistent, readAfter, requestId, timeline, null);
+        this(key, r, pr, deadline, consistent, readAfter, requestId, timeline, null);
     }
 
     /** Creates a request whose timings are discarded. */
@@ -50,11 +50,11 @@ public record ReadRequest(
             Key key,
             @Nullable Integer r,
             @Nullable Integer pr,
-            int budgetMillis,
+            Deadline deadline,
             boolean consistent,
             @Nullable CausalContext readAfter,
             String requestId) {
-        this(key, r, pr, budgetMillis, consistent, readAfter, requestId, new RequestTimeline());
+        this(key, r, pr, deadline, consistent, readAfter, requestId, new RequestTimeline());
     }
 
     @Override
@@ -63,16 +63,16 @@ public record ReadRequest(
     }
 
     @Override
-    public ReadRequest withBudget(int millis) {
-        return new ReadRequest(key, r, pr, millis, consistent, readAfter, requestId, timeline, regions);
+    public ReadRequest withDeadline(Deadline newDeadline) {
+        return new ReadRequest(key, r, pr, newDeadline, consistent, readAfter, requestId, timeline, regions);
     }
 
     public ReadRequest withReadAfter(CausalContext context) {
-        return new ReadRequest(key, r, pr, budgetMillis, consistent, context, requestId, timeline, regions);
+        return new ReadRequest(key, r, pr, deadline, consistent, context, requestId, timeline, regions);
     }
 
     public ReadRequest withRegions(@Nullable RegionQuorum quorum) {
-        return new ReadRequest(key, r, pr, budgetMillis, consistent, readAfter, requestId, timeline, quorum);
+        return new ReadRequest(key, r, pr, deadline, consistent, readAfter, requestId, timeline, quorum);
     }
 
     @Override
@@ -82,7 +82,7 @@ public record ReadRequest(
 
     /** Returns a copy of this read that records its timings separately. */
     public ReadRequest withTimeline(RequestTimeline newTimeline) {
-        return new ReadRequest(key, r, pr, budgetMillis, consistent, readAfter, requestId, newTimeline, regions);
+        return new ReadRequest(key, r, pr, deadline, consistent, readAfter, requestId, newTimeline, regions);
     }
 
     @Override

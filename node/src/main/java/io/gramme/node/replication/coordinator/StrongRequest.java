@@ -10,18 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client's request for a strong key.
  *
- * @param budgetMillis the remaining time
  * @param requestId identifies the request in logs
- * @param deadline the time until which a change may get its version
  */
 public record StrongRequest(
-        Key key,
-        StrongCommand command,
-        Attempt attempt,
-        int budgetMillis,
-        String requestId,
-        RequestTimeline timeline,
-        Deadline deadline)
+        Key key, StrongCommand command, Attempt attempt, String requestId, RequestTimeline timeline, Deadline deadline)
         implements KeyRequest<StrongResult> {
     public StrongRequest {
         if (!key.isStrong()) {
@@ -64,12 +56,8 @@ public record StrongRequest(
     }
 
     @Override
-    public StrongRequest withBudget(int millis) {
-        return new StrongRequest(key, command, attempt, millis, requestId, timeline, deadline);
-    }
-
     public StrongRequest withDeadline(Deadline newDeadline) {
-        return new StrongRequest(key, command, attempt, budgetMillis, requestId, timeline, newDeadline);
+        return new StrongRequest(key, command, attempt, requestId, timeline, newDeadline);
     }
 
     @Override

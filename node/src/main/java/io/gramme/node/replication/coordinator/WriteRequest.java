@@ -19,10 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param id identifies the write across retries; if {@code null}, the first coordinator or forwarding node generates
  *     one
  * @param options the quorum, the preconditions and the form of the response
- * @param budgetMillis the remaining time
  * @param requestId identifies the request in logs; at most 64 characters
  * @param timeline records the request's timings
- * @param deadline the time until which the write may get its version
  */
 public record WriteRequest(
         Key key,
@@ -30,7 +28,6 @@ public record WriteRequest(
         @Nullable CausalContext context,
         @Nullable RequestId id,
         Options options,
-        int budgetMillis,
         String requestId,
         RequestTimeline timeline,
         Deadline deadline)
@@ -42,10 +39,9 @@ public record WriteRequest(
             @Nullable CausalContext context,
             @Nullable RequestId id,
             Options options,
-            int budgetMillis,
             String requestId,
             Deadline deadline) {
-        this(key, mutation, context, id, options, budgetMillis, requestId, new RequestTimeline(), deadline);
+        this(key, mutation, context, id, options, requestId, new RequestTimeline(), deadline);
     }
 
     /** Whether this write changes a document, as far as the bucket's settings show. */
@@ -79,16 +75,12 @@ public record WriteRequest(
     }
 
     @Override
-    public WriteRequest withBudget(int millis) {
-        return new WriteRequest(key, mutation, context, id, options, millis, requestId, timeline, deadline);
-    }
-
     public WriteRequest withDeadline(Deadline newDeadline) {
-        return new WriteRequest(key, mutation, context, id, options, budgetMillis, requestId, timeline, newDeadline);
+        return new WriteRequest(key, mutation, context, id, options, requestId, timeline, newDeadline);
     }
 
     public WriteRequest withOptions(Options newOptions) {
-        return new WriteRequest(key, mutation, context, id, newOptions, budgetMillis, requestId, timeline, deadline);
+        return new WriteRequest(key, mutation, context, id, newOptions, requestId, timeline, deadline);
     }
 
     @Override

@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 final class KeyReads {
     static final int BUDGET_MILLIS = 2_000;
 
+    static final Deadline DEADLINE = Deadline.after(BUDGET_MILLIS);
+
     /** Together, the retries take longer than a proposal normally does. */
     private static final int MISSES_BEFORE_SETTLING = 5;
 
@@ -211,10 +213,9 @@ final class KeyReads {
                 key,
                 settles ? StrongCommand.FEED_SETTLE : StrongCommand.FEED_GET,
                 StrongRequest.Attempt.NO_RETRY,
-                BUDGET_MILLIS,
                 "feed",
                 new RequestTimeline(),
-                Deadline.NONE);
+                DEADLINE);
         ports.coordinator()
                 .execute(
                         request,

@@ -72,6 +72,6 @@ final class PlainReads {
 
     private void execute(Key key, boolean fromAllOwners, Consumer<StateRead.Result> onResult) {
         ports.coordinator()
-                .execute(new StateRead(key, fromAllOwners, KeyReads.BUDGET_MILLIS, new RequestTimeline()), onResult);
+                .execute(new StateRead(key, fromAllOwners, KeyReads.DEADLINE, new RequestTimeline()), onResult);
     }
 }

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.feed;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.replication.coordinator.KeyRequest;
@@ -28,7 +29,7 @@ import java.util.function.Consumer;
  *
  * @param fromAllOwners whether to merge the fsynced records of all owners instead, without that guarantee
  */
-record StateRead(Key key, boolean fromAllOwners, int budgetMillis, RequestTimeline timeline)
+record StateRead(Key key, boolean fromAllOwners, Deadline deadline, RequestTimeline timeline)
         implements KeyRequest<StateRead.Result> {
     private static final ReadCore.Options WITHOUT_WRITE_BACK =
             new ReadCore.Options(false, null, true, true, false, null);
@@ -56,8 +57,8 @@ record StateRead(Key key, boolean fromAllOwners, int budgetMillis, RequestTimeli
     }
 
     @Override
-    public StateRead withBudget(int millis) {
-        return new StateRead(key, fromAllOwners, millis, timeline);
+    public StateRead withDeadline(Deadline newDeadline) {
+        return new StateRead(key, fromAllOwners, newDeadline, timeline);
     }
 
     @Override
@@ -70,8 +71,7 @@ record StateRead(Key key, boolean fromAllOwners, int budgetMillis, RequestTimeli
                 this,
                 route,
                 onResult,
-                (waitedMillis, onRead) -> withBudget(budgetMillis - waitedMillis)
-                        .read(shard, Objects.requireNonNull(shard.route(key)), onRead));
+                (hasWaited, onRead) -> read(shard, Objects.requireNonNull(shard.route(key)), onRead));
     }
 
     private void read(Shard shard, Route route, Consumer<Result> onResult) {
@@ -85,7 +85,7 @@ record StateRead(Key key, boolean fromAllOwners, int budgetMillis, RequestTimeli
         int quorum = fromAllOwners ? owners : owners / 2 + 1;
         ConsistencyLevel level = new ConsistencyLevel(quorum, quorum, false, true);
         ReadCore.Options options = fromAllOwners ? WITHOUT_WRITE_BACK : ReadCore.Options.DURABLE;
-        ReadOperation.Query query = new ReadOperation.Query(key, level, options, budgetMillis, timeline);
+        ReadOperation.Query query = new ReadOperation.Query(key, level, options, shard.budgetMillis(this), timeline);
         new ReadOperation(shard, route, query, outcome -> onResult.accept(resultOf(outcome, shard, store)))
                 .chargedTo("feed " + key.hash())
                 .start();

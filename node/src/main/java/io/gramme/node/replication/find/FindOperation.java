@@ -1,5 +1,6 @@
 package io.gramme.node.replication.find;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.runtime.Invariants;
@@ -248,7 +249,8 @@ final class FindOperation implements RequestTimer.Timed, TermRound.Listener {
                 ring().partition(key));
         int remainingMillis = (int) Math.max(1, (deadlineNanos - shard.nowNanos()) / 1_000_000);
         // Only owners count: a stale owner and an old hint could otherwise undo a delete.
-        ReadRequest read = new ReadRequest(key, owners, owners, remainingMillis, false, null, request.requestId());
+        ReadRequest read =
+                new ReadRequest(key, owners, owners, Deadline.after(remainingMillis), false, null, request.requestId());
         coordinator.execute(read.withRegions(RegionQuorum.LOCAL), result -> {
             if (!shard.ports.guard().tryRun(Work.REQUEST, key, () -> decide(candidate, result)) && !finished) {
                 complete(Failures.internal(Outcome.NONE));

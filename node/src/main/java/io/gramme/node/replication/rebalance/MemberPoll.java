@@ -93,7 +93,7 @@ final class MemberPoll {
                 .filter(node -> !outstanding.contains(node))
                 .toList();
         outstanding.addAll(polled);
-        Deadline deadline = new Deadline(ports.timers(), POLL_TIMEOUT_MILLIS, () -> {
+        BoundedWait wait = new BoundedWait(ports.timers(), POLL_TIMEOUT_MILLIS, () -> {
             updateBarrier();
             onReports.accept(new MemberReports(ring, live, freshStates()));
         });
@@ -103,7 +103,7 @@ final class MemberPoll {
                     onState(node, state);
                     onDone.accept(state != null);
                 }),
-                results -> deadline.complete());
+                results -> wait.complete());
     }
 
     private Map<Integer, MovesState> freshStates() {

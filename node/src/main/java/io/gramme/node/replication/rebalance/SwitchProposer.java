@@ -99,7 +99,7 @@ final class SwitchProposer {
         Map<Integer, Integer> missingSeals = new TreeMap<>();
         toSeal.values()
                 .forEach(states -> states.forEach(state -> missingSeals.merge(state.partition(), 1, Integer::sum)));
-        Deadline deadline = new Deadline(ports.timers(), SEAL_WAIT_MILLIS, () -> {
+        BoundedWait wait = new BoundedWait(ports.timers(), SEAL_WAIT_MILLIS, () -> {
             Set<Integer> confirmed = new TreeSet<>(missingSeals.keySet());
             confirmed.removeIf(partition -> missingSeals.getOrDefault(partition, 0) > 0);
             onConfirmed.accept(confirmed);
@@ -110,7 +110,7 @@ final class SwitchProposer {
                     partitions.forEach(partition -> missingSeals.computeIfPresent(partition, (p, count) -> count - 1));
                     done.accept(true);
                 }),
-                results -> deadline.complete());
+                results -> wait.complete());
     }
 
     private void requestSeal(Ring ring, int node, List<SourceState> requested, Consumer<List<Integer>> onSealed) {

@@ -225,7 +225,7 @@ final class KeyProposer {
         batched = new ArrayList<>(Math.min(MAX_BATCH, queue.size()));
         while (batched.size() < dependencies.shard().scaled(MAX_BATCH) && !queue.isEmpty()) {
             Queued entry = queue.remove();
-            if (nowNanos - entry.job.deadlineNanos() >= 0
+            if (nowNanos - entry.job.deadline().dueNanos() >= 0
                     || entry.job.deadline().hasPassed()
                     || (!clocksCompared && entry.proposal.command().ttlMillis() > 0)) {
                 deferred.add(entry);

@@ -149,9 +149,9 @@ final class StrongHandler {
             Proposal proposal = forwarded.proposal();
             Deadline deadline = proposal.command().isChange()
                     ? shard.deadlineOf(responder, forwarded.startByMillis())
-                    : Deadline.NONE;
-            Job job = new Job(
-                    propose.key(), responder.deadlineNanos(), deadline, hops, false, mayBeCopy, new RequestTimeline());
+                    : Deadline.after((responder.deadlineNanos() - shard.nowNanos()) / 1_000_000)
+                            .started(shard.nowNanos());
+            Job job = new Job(propose.key(), deadline, hops, false, mayBeCopy, new RequestTimeline());
             new StrongOperation(dependencies, proposer, job, proposal, outcome -> {
                         gate.release(share);
                         gate.leave(AdmissionMetrics.RequestOrigin.CLIENT);
@@ -164,15 +164,9 @@ final class StrongHandler {
     /** Executes a client's request, or one of this node's own. */
     void start(StrongRequest request, Route route, Consumer<StrongResult> onResult) {
         StrongRequest.Attempt attempt = request.attempt();
-        long deadlineNanos = shard.nowNanos() + request.budgetMillis() * 1_000_000L;
+
         Job job = new Job(
-                request.key(),
-                deadlineNanos,
-                request.deadline(),
-                0,
-                attempt.since() == null,
-                attempt.mayBeCopy(),
-                request.timeline());
+                request.key(), request.deadline(), 0, attempt.since() == null, attempt.mayBeCopy(), request.timeline());
         new StrongOperation(
                         dependencies,
                         proposer,
@@ -244,7 +238,7 @@ final class StrongHandler {
             case OVERLOADED -> "the key's proposer has too many queued requests, or no memory for its value";
             case QUORUM_TIMEOUT ->
                 "a majority of the key's owners" + inHomeRegion(route) + " did not agree within "
-                        + request.budgetMillis() + " ms";
+                        + request.deadline().timeoutMillis() + " ms";
             default -> describeNoMajority(route);
         };
         List<FailedNode> failed = new ArrayList<>();

@@ -76,22 +76,13 @@ final class StrongOperation implements RequestTimer.Timed {
     private boolean ended;
 
     /**
-     * @param deadlineNanos when the response is due
-     * @param deadline the time until which a change may get its version
      * @param hops how often the request has been forwarded: 0, 1 or 2
      * @param choosesSince whether the client left {@code since} to this node
      * @param mayBeCopy whether a {@code too-late} result must allow for unmarked copies of the request
      */
-    record Job(
-            Key key,
-            long deadlineNanos,
-            Deadline deadline,
-            int hops,
-            boolean choosesSince,
-            boolean mayBeCopy,
-            RequestTimeline phases) {
+    record Job(Key key, Deadline deadline, int hops, boolean choosesSince, boolean mayBeCopy, RequestTimeline phases) {
         Job irrevocable() {
-            return new Job(key, deadlineNanos, deadline.irrevocable(), hops, choosesSince, mayBeCopy, phases);
+            return new Job(key, deadline.irrevocable(), hops, choosesSince, mayBeCopy, phases);
         }
     }
 
@@ -284,7 +275,7 @@ final class StrongOperation implements RequestTimer.Timed {
                             route,
                             node,
                             propose,
-                            (job.deadlineNanos - dependencies.shard().nowNanos()) / 1_000_000,
+                            job.deadline.millisUntilDue(dependencies.shard().nowNanos()),
                             this);
         }
 
@@ -415,7 +406,7 @@ final class StrongOperation implements RequestTimer.Timed {
 
     @Override
     public boolean onTick(long nowNanos) {
-        if (!ended && nowNanos - job.deadlineNanos >= 0) {
+        if (!ended && nowNanos - job.deadline.dueNanos() >= 0) {
             mayBeApplied |= attempt != null && proposal.command().isChange();
             cause = Cause.TIMED_OUT;
             giveUp();

@@ -82,10 +82,9 @@ final class StrongTombstones {
                 key,
                 command,
                 StrongRequest.Attempt.NO_RETRY,
-                TIMEOUT_MILLIS,
                 "purge",
                 new RequestTimeline(),
-                Deadline.NONE);
+                Deadline.after(TIMEOUT_MILLIS).started(shard.nowNanos()));
         shard.prefetcher()
                 .whenCached(
                         key,

@@ -84,11 +84,11 @@ class PauseDetectorTest {
     void aSlowUploadIsChargedForStallsButNotForItsOwnDuration() {
         long firstReadNanos = clock.monotonicNanos();
         run(10_000);
-        assertThat(pauses.deadline(firstReadNanos, Limits.of(2_000)).hasPassed())
+        assertThat(pauses.deadline(firstReadNanos, 0, Limits.of(2_000)).hasPassed())
                 .isFalse();
         stall(3_000);
         run(10_000);
-        assertThat(pauses.deadline(firstReadNanos, Limits.of(2_000)).hasPassed())
+        assertThat(pauses.deadline(firstReadNanos, 0, Limits.of(2_000)).hasPassed())
                 .isTrue();
     }
 

@@ -101,9 +101,8 @@ class ExplainSimTest {
                 context,
                 null,
                 WriteRequest.Options.DEFAULT,
-                2_000,
                 "d",
-                Deadline.NONE);
+                Deadline.after(2_000));
         CoordinationSimTest.written(node.put(delete));
         KeyReplicaState.Copy copy =
                 Objects.requireNonNull(ownerStates(explain(node)).get(0).copyIn(KeySpace.LIVE));

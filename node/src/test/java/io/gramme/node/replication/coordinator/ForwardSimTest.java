@@ -84,9 +84,8 @@ class ForwardSimTest {
                 null,
                 null,
                 WriteRequest.Options.DEFAULT,
-                2_000,
                 "d",
-                Deadline.NONE)));
+                Deadline.after(2_000))));
         assertThat(failed.reason()).isEqualTo(RequestFailure.Reason.CONTEXT_REQUIRED);
         assertThat(failed.outcome()).isEqualTo(Outcome.NONE);
     }
@@ -122,7 +121,7 @@ class ForwardSimTest {
         dropRequestsToOwner(1);
         cluster.nodes.forEach(other -> other.logWriter.pause());
         List<WriteResult> results = new ArrayList<>();
-        forwarder.enter(create("v").withBudget(1_000), results::add);
+        forwarder.enter(create("v").withDeadline(Deadline.after(1_000)), results::add);
         cluster.runFor(550);
         cluster.nodes.forEach(other -> other.logWriter.resume());
 

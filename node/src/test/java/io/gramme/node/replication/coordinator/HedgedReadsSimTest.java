@@ -4,6 +4,7 @@ import static io.gramme.node.replication.coordinator.CoordinationSimTest.values;
 import static io.gramme.node.replication.coordinator.CoordinationSimTest.written;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
 import io.gramme.node.replication.coordinator.TestCluster.TestNode;
 import io.gramme.node.store.causality.CausalContext;
@@ -37,13 +38,14 @@ class HedgedReadsSimTest {
         List<Long> latenciesMillis = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             long startNanos = cluster.loop.nowNanos();
-            coordinator.coordinator.execute(new ReadRequest(key, null, null, 2_000, false, null, "r"), result -> {
-                assertThat(result).isNotInstanceOf(RequestFailure.class);
-                if (key.equals(KEY)) {
-                    assertThat(values(result)).containsExactly(expected);
-                }
-                latenciesMillis.add((cluster.loop.nowNanos() - startNanos) / 1_000_000);
-            });
+            coordinator.coordinator.execute(
+                    new ReadRequest(key, null, null, Deadline.after(2_000), false, null, "r"), result -> {
+                        assertThat(result).isNotInstanceOf(RequestFailure.class);
+                        if (key.equals(KEY)) {
+                            assertThat(values(result)).containsExactly(expected);
+                        }
+                        latenciesMillis.add((cluster.loop.nowNanos() - startNanos) / 1_000_000);
+                    });
             if (i % readsPerMilli == 0) {
                 cluster.runFor(1);
             }

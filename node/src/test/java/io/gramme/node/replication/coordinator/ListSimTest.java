@@ -76,7 +76,7 @@ class ListSimTest {
             if (random.nextInt(3) == 0) {
                 Mutation delete = new Mutation.Delete(1, true);
                 node.put(new WriteRequest(
-                        key, delete, null, null, WriteRequest.Options.DEFAULT, 2_000, "d", Deadline.NONE));
+                        key, delete, null, null, WriteRequest.Options.DEFAULT, "d", Deadline.after(2_000)));
             } else {
                 node.put(key, "v" + i, null);
             }
@@ -133,9 +133,8 @@ class ListSimTest {
                             null,
                             null,
                             WriteRequest.Options.DEFAULT,
-                            2_000,
                             "d",
-                            Deadline.NONE)));
+                            Deadline.after(2_000))));
         }
         assertThat(listAll(cluster, cluster.node(0), "", 7).names())
                 .as("one owner down")

@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.TestCluster.TestNode;
 import io.gramme.node.replication.coordinator.shard.HintStore;
@@ -206,7 +207,8 @@ class MovingPartitionSimTest {
         cluster.nodes.stream().filter(node -> node != reader).forEach(node -> node.publish(newRing));
         cluster.node(fallbacks[0]).put(KEY, "v", null);
         AtomicReference<ReadResult> result = new AtomicReference<>();
-        reader.coordinator.execute(new ReadRequest(KEY, null, null, 2_000, false, null, "r"), result::set);
+        reader.coordinator.execute(
+                new ReadRequest(KEY, null, null, Deadline.after(2_000), false, null, "r"), result::set);
         cluster.runFor(50);
         assertThat(result.get()).isNull();
         cluster.publish(newRing);

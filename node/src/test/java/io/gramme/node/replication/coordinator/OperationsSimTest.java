@@ -39,7 +39,7 @@ class OperationsSimTest {
 
     private static WriteResult delete(TestNode node, @Nullable CausalContext context, boolean force) {
         Mutation delete = new Mutation.Delete(SimClock.START_MILLIS, force);
-        return node.put(new WriteRequest(KEY, delete, context, null, Options.DEFAULT, 2_000, "d", Deadline.NONE));
+        return node.put(new WriteRequest(KEY, delete, context, null, Options.DEFAULT, "d", Deadline.after(2_000)));
     }
 
     private CausalContext write(TestNode node, String value, @Nullable CausalContext context) {
@@ -163,9 +163,8 @@ class OperationsSimTest {
                 null,
                 null,
                 Options.DEFAULT,
-                300,
                 "w",
-                Deadline.NONE);
+                Deadline.after(300));
         RequestFailure failure = CoordinationSimTest.failure(first.put(request));
         assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN);
         assertThat(cluster.loop.nowNanos() - startNanos).isLessThanOrEqualTo(320_000_000L);
@@ -308,7 +307,7 @@ class OperationsSimTest {
         cluster.revive(second);
         cluster.revive(third);
         assertThat(second.localRecord(KEY)).isNull();
-        ReadResult result = first.get(new ReadRequest(KEY, null, null, 2_000, true, null, "r"));
+        ReadResult result = first.get(new ReadRequest(KEY, null, null, Deadline.after(2_000), true, null, "r"));
         assertThat(CoordinationSimTest.values(result)).containsExactly("partial");
         assertThat(second.localRecord(KEY) != null || third.localRecord(KEY) != null)
                 .isTrue();
@@ -324,10 +323,10 @@ class OperationsSimTest {
                 .context();
         TestNode owner = sixNodes.owner(KEY, 2);
         assertThat(owner.localRecord(KEY)).isNotNull();
-        ReadRequest sessionRead = new ReadRequest(KEY, 1, null, 2_000, false, context, "r");
+        ReadRequest sessionRead = new ReadRequest(KEY, 1, null, Deadline.after(2_000), false, context, "r");
         assertThat(CoordinationSimTest.values(owner.get(sessionRead))).containsExactly("v");
         CausalContext unknownContext = CausalContext.of(new io.gramme.node.store.causality.Dot(77, 1), 1);
-        ReadRequest unsatisfiable = new ReadRequest(KEY, 1, null, 2_000, false, unknownContext, "r");
+        ReadRequest unsatisfiable = new ReadRequest(KEY, 1, null, Deadline.after(2_000), false, unknownContext, "r");
         assertThat(CoordinationSimTest.failure(owner.get(unsatisfiable)).reason())
                 .isEqualTo(Reason.STALE);
     }

@@ -165,7 +165,8 @@ class RegionQuorumSimTest {
         regions.putOnlyIn("eu", "a");
         regions.putOnlyIn("us", "b");
 
-        ReadResult result = euOwner().get(new ReadRequest(KEY, null, null, 2_000, true, null, "r").withRegions(EACH));
+        ReadResult result = euOwner()
+                .get(new ReadRequest(KEY, null, null, Deadline.after(2_000), true, null, "r").withRegions(EACH));
 
         assertThat(values(result)).containsExactly("a", "b");
         for (String region : List.of("eu", "us")) {
@@ -188,8 +189,8 @@ class RegionQuorumSimTest {
             }
         });
 
-        ReadResult result =
-                euOwner().get(new ReadRequest(KEY, null, null, 2_000, true, null, "r").withRegions(MAJORITY));
+        ReadResult result = euOwner()
+                .get(new ReadRequest(KEY, null, null, Deadline.after(2_000), true, null, "r").withRegions(MAJORITY));
 
         assertThat(((ReadResult.Found) result).achievedQuorum().regions().reached())
                 .containsExactly("eu", "sa");
@@ -202,8 +203,8 @@ class RegionQuorumSimTest {
         uneven.owner("us", 1).logWriter.pause();
         uneven.owner("us", 2).logWriter.pause();
 
-        ReadResult result =
-                uneven.owner("eu", 0).get(new ReadRequest(KEY, null, null, 2_000, true, null, "r").withRegions(EACH));
+        ReadResult result = uneven.owner("eu", 0)
+                .get(new ReadRequest(KEY, null, null, Deadline.after(2_000), true, null, "r").withRegions(EACH));
 
         assertThat(result).isInstanceOf(RequestFailure.class);
     }
@@ -224,7 +225,8 @@ class RegionQuorumSimTest {
         CausalContext session = regions.putOnlyIn("us", "a").context();
         regions.cluster.setFault(regions.owner("eu", 2), Fault.REQUEST_LOST);
 
-        assertThat(values(euOwner().get(read(null, session).withBudget(1_000)))).containsExactly("a");
+        assertThat(values(euOwner().get(read(null, session).withDeadline(Deadline.after(1_000)))))
+                .containsExactly("a");
     }
 
     @Test
@@ -272,7 +274,7 @@ class RegionQuorumSimTest {
 
         euOwner()
                 .put(new WriteRequest(
-                        KEY, new Mutation.Delete(1, true), null, null, eachRegion, 2_000, "w", Deadline.NONE));
+                        KEY, new Mutation.Delete(1, true), null, null, eachRegion, "w", Deadline.after(2_000)));
 
         assertThat(values(regions.owner("us", 1).get(read(LOCAL, null)))).isEmpty();
     }

@@ -226,7 +226,9 @@ public final class TestCluster {
 
         /** Starts a write with the deadline that a route would give it. */
         public void enter(WriteRequest request, Consumer<WriteResult> onResult) {
-            Deadline deadline = shard.shard().pauses.deadline(Deadline.Limits.of(request.budgetMillis()));
+            Deadline deadline = shard.shard()
+                    .pauses
+                    .deadline(Deadline.Limits.of(request.deadline().timeoutMillis()));
             coordinator.execute(request.withDeadline(deadline), onResult);
         }
 
@@ -310,7 +312,7 @@ public final class TestCluster {
         }
 
         ReadResult get(Key key) {
-            return get(new ReadRequest(key, null, null, 2_000, false, null, "r"));
+            return get(new ReadRequest(key, null, null, Deadline.after(2_000), false, null, "r"));
         }
 
         ReadResult get(ReadRequest request) {
@@ -344,6 +346,6 @@ public final class TestCluster {
             @Nullable RequestId id,
             WriteRequest.Options options) {
         Content content = Content.value(ValueBytes.of(value), "text/plain", SimClock.START_MILLIS);
-        return new WriteRequest(key, Mutation.of(content, false), context, id, options, 2_000, "w", Deadline.NONE);
+        return new WriteRequest(key, Mutation.of(content, false), context, id, options, "w", Deadline.after(2_000));
     }
 }

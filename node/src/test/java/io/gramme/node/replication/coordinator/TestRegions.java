@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.replication.coordinator.TestCluster.TestNode;
@@ -157,7 +158,7 @@ final class TestRegions {
     }
 
     static ReadRequest read(@Nullable RegionQuorum regions, @Nullable CausalContext readAfter) {
-        return new ReadRequest(KEY, null, null, 2_000, false, readAfter, "r").withRegions(regions);
+        return new ReadRequest(KEY, null, null, Deadline.after(2_000), false, readAfter, "r").withRegions(regions);
     }
 
     static List<String> values(ReadResult result) {

@@ -138,9 +138,8 @@ class LimitsSimTest {
                 null,
                 null,
                 WriteRequest.Options.DEFAULT,
-                2_000,
                 "delete",
-                Deadline.NONE);
+                Deadline.after(2_000));
         List<WriteResult> results = new ArrayList<>();
         nodes.get(0)
                 .node

@@ -428,9 +428,8 @@ class ReplicationFactorSimTest {
                 null,
                 null,
                 WriteRequest.Options.DEFAULT,
-                5_000,
                 "put",
-                Deadline.NONE);
+                Deadline.after(5_000));
         List<WriteResult> results = new ArrayList<>();
         Node node = coordinator.process().node;
         node.control().execute(() -> node.coordinator(0).execute(request, results::add));

@@ -128,10 +128,9 @@ class RegionHandoverLoadSimTest {
                 Key.of("b", "c" + counter).strong(),
                 StrongCommands.add(1),
                 StrongRequest.Attempt.NO_RETRY,
-                2_000,
                 "test",
                 new RequestTimeline(),
-                Deadline.NONE);
+                Deadline.after(2_000));
         node.control()
                 .execute(() -> node.coordinator(0).execute(request, result -> {
                     if (result instanceof StrongResult.Applied applied) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.Node;
 import io.gramme.node.app.PurgeFixture;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.replication.coordinator.ReadRequest;
@@ -51,7 +52,7 @@ class RefillSimTest {
     }
 
     private static void startRead(Node node, List<ReadResult> results) {
-        ReadRequest request = new ReadRequest(KEY, 1, null, 1_000, false, null, "get");
+        ReadRequest request = new ReadRequest(KEY, 1, null, Deadline.after(1_000), false, null, "get");
         node.control().execute(() -> node.coordinator(0).execute(request, results::add));
     }
 

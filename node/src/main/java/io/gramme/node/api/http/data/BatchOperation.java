@@ -61,17 +61,9 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
             Mutation mutation,
             WriteOptions writeOptions,
             @Nullable RequestId id) implements Action {
-        WriteRequest request(Key key, int budgetMillis, String requestId, RequestTimeline phases, Deadline deadline) {
+        WriteRequest request(Key key, String requestId, RequestTimeline phases, Deadline deadline) {
             return new WriteRequest(
-                    key,
-                    mutation,
-                    writeOptions.context(),
-                    id,
-                    writeOptions.options(),
-                    budgetMillis,
-                    requestId,
-                    phases,
-                    deadline);
+                    key, mutation, writeOptions.context(), id, writeOptions.options(), requestId, phases, deadline);
         }
     }
 

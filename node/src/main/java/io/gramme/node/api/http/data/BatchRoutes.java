@@ -11,6 +11,7 @@ import io.gramme.node.api.http.exchange.JsonLines;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.api.http.exchange.VerbatimJson;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.requests.SlowRequest;
@@ -71,7 +72,7 @@ public final class BatchRoutes {
             return;
         }
         Query query = new Query(exchange.query(), PARAMETERS);
-        int budgetMillis = services.budgetMillis(query);
+        services.checkTimeout(query);
         exchange.selectEncoding(query);
         String contentType = exchange.header(HttpHeaders.CONTENT_TYPE);
         boolean isJsonLines = contentType != null && contentType.startsWith(JsonLines.TYPE);
@@ -86,7 +87,7 @@ public final class BatchRoutes {
             } else if (responseType == null) {
                 exchange.problem(Problem.of(406, "not-acceptable", "offered: " + String.join(", ", offered)));
             } else {
-                run(exchange, body, isJsonLines, budgetMillis, responseType);
+                run(exchange, body, isJsonLines, responseType);
             }
         });
     }
@@ -103,7 +104,7 @@ public final class BatchRoutes {
                 : VerbatimJson.parseArray(body, "operations", MAX_OPERATIONS + 1);
     }
 
-    private void run(HttpExchange exchange, byte[] body, boolean isJsonLines, int budgetMillis, String responseType) {
+    private void run(HttpExchange exchange, byte[] body, boolean isJsonLines, String responseType) {
         List<JsonNode> operations;
         try {
             operations = parseOperations(body, isJsonLines);
@@ -121,7 +122,7 @@ public final class BatchRoutes {
             exchange.problem(Problem.late(exchange.deadline()));
         } else if (exchange.reserveOrRefuse((long) OPERATION_BYTES * operations.size() - body.length)) {
             exchange.caller().chargeWork(operations.size() - 1L, 0);
-            new Batch(exchange, operations, budgetMillis, responseType).start();
+            new Batch(exchange, operations, responseType).start();
         }
     }
 
@@ -134,7 +135,10 @@ public final class BatchRoutes {
         private final @Nullable ObjectNode[] results;
         private final RequestTimeline[] phases;
         private final Set<Key> keysInFlight = new HashSet<>();
-        private final long deadlineNanos;
+
+        /** The gets are served even if the changes are late. */
+        private final Deadline readDeadline;
+
         private final BatchMemory memory;
         private long highestVersion;
         private int nextIndex;
@@ -143,7 +147,7 @@ public final class BatchRoutes {
         /** The next operation, while it waits for its key. */
         private @Nullable BatchOperation waiting;
 
-        Batch(HttpExchange exchange, List<JsonNode> operations, int budgetMillis, String responseType) {
+        Batch(HttpExchange exchange, List<JsonNode> operations, String responseType) {
             this.exchange = exchange;
             this.operations = operations;
             this.responseType = responseType;
@@ -156,7 +160,8 @@ public final class BatchRoutes {
             this.memory = new BatchMemory(services.memory(), exchange);
             this.results = new ObjectNode[operations.size()];
             this.phases = new RequestTimeline[operations.size()];
-            this.deadlineNanos = services.clock().monotonicNanos() + budgetMillis * 1_000_000L;
+            this.readDeadline = Deadline.after(exchange.deadline().timeoutMillis())
+                    .started(services.clock().monotonicNanos());
         }
 
         void start() {
@@ -243,7 +248,7 @@ public final class BatchRoutes {
                         key,
                         get.r(),
                         null,
-                        remainingMillis(),
+                        readDeadline,
                         false,
                         get.readAfter(),
                         exchange.requestId(),
@@ -251,8 +256,7 @@ public final class BatchRoutes {
                         get.regions());
                 execute(index, operation, request, result -> readDocument(operation, key, result));
             } else if (operation.action() instanceof BatchOperation.Write write) {
-                WriteRequest request =
-                        write.request(key, remainingMillis(), exchange.requestId(), phases[index], exchange.deadline());
+                WriteRequest request = write.request(key, exchange.requestId(), phases[index], exchange.deadline());
                 execute(index, operation, request, result -> writeDocument(operation, key, result));
             } else {
                 BatchOperation.Strong strong = (BatchOperation.Strong) operation.action();
@@ -260,10 +264,9 @@ public final class BatchRoutes {
                         key,
                         strong.command(),
                         strong.attempt(),
-                        remainingMillis(),
                         exchange.requestId(),
                         phases[index],
-                        exchange.deadline());
+                        strong.command().isChange() ? exchange.deadline() : readDeadline);
                 execute(index, operation, request, result -> strongDocument(operation, request, result));
             }
         }
@@ -281,10 +284,6 @@ public final class BatchRoutes {
                         request.key(),
                         refusal == null ? toDocument.apply(result) : failureDocument(operation, refusal));
             }));
-        }
-
-        private int remainingMillis() {
-            return (int) Math.max(1, (deadlineNanos - services.clock().monotonicNanos()) / 1_000_000);
         }
 
         private void complete(int index, Key key, ObjectNode result) {

@@ -6,6 +6,7 @@ import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.Query;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.buckets.BucketSettings;
@@ -155,7 +156,7 @@ public final class KvRoutes {
                 key,
                 r,
                 pr,
-                budgetMillis,
+                Deadline.after(budgetMillis),
                 consistent,
                 readAfter.context(),
                 exchange.requestId(),

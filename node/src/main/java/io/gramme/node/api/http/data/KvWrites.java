@@ -55,7 +55,7 @@ final class KvWrites {
 
     private void write(HttpExchange exchange, Key key, Set<String> parameters, boolean keyGenerated) {
         Query query = new Query(exchange.query(), parameters);
-        int budgetMillis = services.budgetMillis(query);
+
         WriteOptions writeOptions = parseOptions(exchange, key, query);
         ValueBodies.read(
                 services,
@@ -66,14 +66,13 @@ final class KvWrites {
                         exchange,
                         key,
                         new Write(writeOptions.put(value), writeOptions, requestId(exchange)),
-                        budgetMillis,
                         keyGenerated));
     }
 
     void delete(HttpExchange exchange, Key key) {
         exchange.setRoute(KvRoutes.routeOf(key), "delete");
         Query query = new Query(exchange.query(), DELETE_PARAMETERS);
-        int budgetMillis = services.budgetMillis(query);
+
         WriteOptions writeOptions = parseOptions(exchange, key, query);
         Problem problem =
                 writeOptions.problem() != null ? writeOptions.problem() : WriteHeaders.validateSemantics(exchange);
@@ -82,27 +81,27 @@ final class KvWrites {
             return;
         }
         Mutation delete = writeOptions.delete(services.clock().wallMillis());
-        send(exchange, key, new Write(delete, writeOptions, requestId(exchange)), budgetMillis, false);
+        send(exchange, key, new Write(delete, writeOptions, requestId(exchange)), false);
     }
 
     void patch(HttpExchange exchange, Key key) {
         exchange.setRoute(KvRoutes.routeOf(key), "patch");
         exchange.readBody(services.maxPatchBytes(key), size -> services.patchTooLargeMessage(key, size), body -> {
             Query query = new Query(exchange.query(), PATCH_PARAMETERS);
-            int budgetMillis = services.budgetMillis(query);
+
             WriteOptions writeOptions = parseOptions(exchange, key, query);
             Problem problem = writeOptions.problem() != null ? writeOptions.problem() : PatchHeaders.validate(exchange);
             if (problem != null) {
                 exchange.problem(problem);
             } else if (PatchHeaders.prefersDocument(exchange)) {
-                patch(exchange, key, body, writeOptions.returningBody(), budgetMillis);
+                patch(exchange, key, body, writeOptions.returningBody());
             } else {
-                patch(exchange, key, body, writeOptions, budgetMillis);
+                patch(exchange, key, body, writeOptions);
             }
         });
     }
 
-    private void patch(HttpExchange exchange, Key key, byte[] body, WriteOptions writeOptions, int budgetMillis) {
+    private void patch(HttpExchange exchange, Key key, byte[] body, WriteOptions writeOptions) {
         Patch.Format format = PatchHeaders.format(exchange);
         if (format == null) {
             PatchHeaders.rejectFormat(exchange);
@@ -112,24 +111,20 @@ final class KvWrites {
                         format, body, exchange.header(Headers.SEQUENCE), requestId(exchange))
                 .parse(writeOptions, services.clock().wallMillis());
         if (action instanceof Write write) {
-            send(exchange, key, write, budgetMillis, false);
+            send(exchange, key, write, false);
         } else {
             exchange.problem(((BatchOperation.Invalid) action).problem());
         }
     }
 
-    private void send(HttpExchange exchange, Key key, Write write, int budgetMillis, boolean keyGenerated) {
+    private void send(HttpExchange exchange, Key key, Write write, boolean keyGenerated) {
         // The response would show siblings or fields that the client did not write.
         if (write.writeOptions().options().returnBody()
                 && !AccessControl.permits(exchange, Permission.READ, key.bucket())) {
             return;
         }
         WriteRequest request = write.request(
-                key,
-                budgetMillis,
-                exchange.requestId(),
-                exchange.timing().markDispatched(key.bucket(), key),
-                exchange.deadline());
+                key, exchange.requestId(), exchange.timing().markDispatched(key.bucket(), key), exchange.deadline());
 
         services.coordinator().execute(request, exchange.withErrorResponse(result -> {
             if (mayBeHedged(request)) {
@@ -183,6 +178,7 @@ final class KvWrites {
     }
 
     private WriteOptions parseOptions(HttpExchange exchange, Key key, Query query) {
+        services.checkTimeout(query);
         exchange.selectEncoding(query);
         ContextHeader context =
                 ContextHeader.of(services.responses().contexts(), key, exchange.header(Headers.CONTEXT));

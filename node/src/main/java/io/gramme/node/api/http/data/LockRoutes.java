@@ -223,14 +223,16 @@ final class LockRoutes {
             Query query,
             StrongCommand command,
             Consumer<StrongResult.Applied> onApplied) {
-        int budgetMillis = services.budgetMillis(query);
+        services.checkTimeout(query);
         StrongOptions options = StrongOptions.of(exchange);
         if (options.hasGuards()) {
             query.recordError("If-Match, If-None-Match and Gramme-Fence do not apply to a change of a lock; omit them");
         }
         if (!StrongCalls.rejectIfInvalid(exchange, query.problem(), options.problem())) {
             calls.change(
-                    exchange, StrongCalls.request(exchange, key, command, options.attempt(), budgetMillis), onApplied);
+                    exchange,
+                    StrongCalls.request(exchange, key, command, options.attempt(), exchange.deadline()),
+                    onApplied);
         }
     }
 }

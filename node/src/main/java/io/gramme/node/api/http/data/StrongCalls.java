@@ -74,7 +74,7 @@ final class StrongCalls {
             HttpExchange exchange, Key key, StrongCommand command, int budgetMillis) {
         return onResult -> services.coordinator()
                 .execute(
-                        request(exchange, key, command, Attempt.NO_RETRY, budgetMillis),
+                        request(exchange, key, command, Attempt.NO_RETRY, Deadline.after(budgetMillis)),
                         exchange.withErrorResponse(onResult));
     }
 
@@ -124,9 +124,9 @@ final class StrongCalls {
     }
 
     static StrongRequest request(
-            HttpExchange exchange, Key key, StrongCommand command, Attempt attempt, int budgetMillis) {
+            HttpExchange exchange, Key key, StrongCommand command, Attempt attempt, Deadline deadline) {
         RequestTimeline phases = exchange.timing().markDispatched(key.bucket(), key);
-        Deadline deadline = command.isChange() ? exchange.deadline() : Deadline.NONE;
-        return new StrongRequest(key, command, attempt, budgetMillis, exchange.requestId(), phases, deadline);
+
+        return new StrongRequest(key, command, attempt, exchange.requestId(), phases, deadline);
     }
 }

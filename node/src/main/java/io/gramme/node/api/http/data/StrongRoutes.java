@@ -101,13 +101,13 @@ final class StrongRoutes {
     private void put(HttpExchange exchange, Key key) {
         exchange.setRoute(ROUTE, "put");
         Query query = new Query(exchange.query(), PUT_PARAMETERS);
-        int budgetMillis = services.budgetMillis(query);
+        services.checkTimeout(query);
         long ttlMillis = StrongOptions.ttlMillis(query);
         StrongOptions options = StrongOptions.of(exchange);
         Problem problem = query.problem() != null ? query.problem() : options.problem();
         ValueBodies.read(services, exchange, new ValueBodies.Target(key, false), problem, value -> {
             if (!StrongCalls.rejectIfInvalid(exchange, StrongOptions.checkNotALock(value), null)) {
-                change(exchange, key, StrongCommand.put(value, ttlMillis), options, budgetMillis);
+                change(exchange, key, StrongCommand.put(value, ttlMillis), options);
             }
         });
     }
@@ -115,17 +115,17 @@ final class StrongRoutes {
     private void delete(HttpExchange exchange, Key key) {
         exchange.setRoute(ROUTE, "delete");
         Query query = new Query(exchange.query(), DELETE_PARAMETERS);
-        int budgetMillis = services.budgetMillis(query);
+        services.checkTimeout(query);
         StrongOptions options = StrongOptions.of(exchange);
         if (!StrongCalls.rejectIfInvalid(exchange, query.problem(), options.problem())) {
-            change(exchange, key, StrongCommand.DELETE, options, budgetMillis);
+            change(exchange, key, StrongCommand.DELETE, options);
         }
     }
 
     private void add(HttpExchange exchange, Key key) {
         exchange.setRoute(ROUTE, "add");
         Query query = new Query(exchange.query(), ADD_PARAMETERS);
-        int budgetMillis = services.budgetMillis(query);
+        services.checkTimeout(query);
         long ttlMillis = StrongOptions.ttlMillis(query);
         if (!query.has("add")) {
             query.recordError(
@@ -134,14 +134,13 @@ final class StrongRoutes {
         long amount = StrongOptions.amount(query, "add");
         StrongOptions options = StrongOptions.of(exchange);
         if (!StrongCalls.rejectIfInvalid(exchange, query.problem(), options.problem())) {
-            change(exchange, key, StrongCommand.add(amount, ttlMillis), options, budgetMillis);
+            change(exchange, key, StrongCommand.add(amount, ttlMillis), options);
         }
     }
 
-    private void change(
-            HttpExchange exchange, Key key, StrongCommand command, StrongOptions options, int budgetMillis) {
-        StrongRequest request =
-                StrongCalls.request(exchange, key, options.applyGuards(command), options.attempt(), budgetMillis);
+    private void change(HttpExchange exchange, Key key, StrongCommand command, StrongOptions options) {
+        StrongRequest request = StrongCalls.request(
+                exchange, key, options.applyGuards(command), options.attempt(), exchange.deadline());
         calls.change(exchange, request, applied -> {
             if (command.kind() == StrongCommand.Kind.ADD) {
                 exchange.setHeader(HttpHeaders.CONTENT_TYPE, TEXT_PLAIN);

@@ -166,8 +166,8 @@ public final class RequestGate {
                 next.run();
                 return;
             }
-            deadline = ports.pauses.deadline(firstReadNanos, limits.after(waitedMillis));
-            exchange.call().onInputEnd(() -> abandonSoon(waitedMillis));
+            deadline = ports.pauses.deadline(firstReadNanos, waitedMillis, limits);
+            exchange.call().onInputEnd(this::abandonSoon);
             if (isComplete && ports.pauses.isReadingBacklog()) {
                 // If the client gave up during the stall, the end of its connection follows its request.
                 ports.timers.schedule(
@@ -183,8 +183,8 @@ public final class RequestGate {
          * A client that closes its side has given up, unless it is one of the simple tools that do so right after their
          * request. The change therefore keeps only the time for which a stall would go unnoticed too.
          */
-        private void abandonSoon(long waitedMillis) {
-            long remainingMillis = PauseDetector.MIN_STALL_MILLIS - waitedMillis - deadline.elapsedMillis();
+        private void abandonSoon() {
+            long remainingMillis = PauseDetector.MIN_STALL_MILLIS - deadline.elapsedMillis();
             if (remainingMillis > 0) {
                 ports.timers.schedule(remainingMillis, deadline::abandon);
             } else {

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.list;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
@@ -292,7 +293,7 @@ final class HashListing {
                     listed.key(),
                     request.quorumIn(ring.ownersOf(listed.key())),
                     owners,
-                    (int) remainingMillis,
+                    Deadline.after(remainingMillis),
                     false,
                     null,
                     request.requestId());

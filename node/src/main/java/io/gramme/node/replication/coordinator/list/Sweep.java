@@ -198,14 +198,7 @@ public final class Sweep {
             Mutation delete = new Mutation.Delete(ports.clock().wallMillis(), force);
             int budgetMillis = remainingMillis();
             WriteRequest write = new WriteRequest(
-                    listed.key(),
-                    delete,
-                    force ? null : listedContext,
-                    null,
-                    options,
-                    budgetMillis,
-                    request.requestId(),
-                    deadline);
+                    listed.key(), delete, force ? null : listedContext, null, options, request.requestId(), deadline);
             inFlight++;
             ports.coordinator().execute(write, result -> {
                 // A delete that times out could not be counted, so none starts without twice the time that this one

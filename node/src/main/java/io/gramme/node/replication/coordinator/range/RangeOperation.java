@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.range;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.runtime.Invariants;
@@ -308,7 +309,8 @@ public final class RangeOperation implements RequestTimer.Timed {
         Integer r = isStrong() || request.r() != null ? Integer.valueOf(neededOwners) : null;
         int remainingMillis = (int) Math.max(1, (deadlineNanos - shard.nowNanos()) / 1_000_000);
         // Only owners count: a stale owner and an old hint could otherwise undo a delete that the scan has seen.
-        ReadRequest read = new ReadRequest(key, r, neededOwners, remainingMillis, false, null, request.requestId());
+        ReadRequest read = new ReadRequest(
+                key, r, neededOwners, Deadline.after(remainingMillis), false, null, request.requestId());
         parts.reader().accept(read.withRegions(regions), result -> {
             slot.pending = false;
             slot.listed = ListedKey.ofRead(key, result, request);

@@ -83,7 +83,7 @@ public final class MultiRegionRead {
         this.level = level;
         this.regions = Objects.requireNonNullElse(request.regions(), RegionQuorum.LOCAL);
         this.requirement = RegionRequirement.ofRead(route.ring().regions(), regions);
-        this.deadlineNanos = shard.nowNanos() + request.budgetMillis() * 1_000_000L;
+        this.deadlineNanos = request.deadline().dueNanos();
         this.onRead = onRead;
     }
 
@@ -100,7 +100,7 @@ public final class MultiRegionRead {
                 request.key(),
                 level,
                 requirement.counted().isEmpty() ? options : options.withFailFast(),
-                request.budgetMillis(),
+                shard.budgetMillis(request),
                 request.timeline());
         new ReadOperation(shard, route, query, this::onLocalRead)
                 .chargedTo(chargedRequestId)
@@ -262,9 +262,7 @@ public final class MultiRegionRead {
             onEnd.accept(null);
             return;
         }
-        int budgetMillis = clientWaits
-                ? (int) Math.max(1, (deadlineNanos - shard.nowNanos()) / 1_000_000)
-                : shard.settings.replicaTimeoutMillis();
+        int budgetMillis = clientWaits ? shard.budgetMillis(request) : shard.settings.replicaTimeoutMillis();
         ReadOperation.Query query = new ReadOperation.Query(
                 request.key(),
                 level,

@@ -78,14 +78,14 @@ public final class Admission {
             shard.ports.metrics().finished(request.operation(), kindOf(result), nowNanos - startNanos);
             onResult.accept(result);
         };
-        return shard.inFlight.track(request.key(), request.budgetMillis(), onDone, () -> internalFailure(request));
+        return shard.inFlight.track(request.key(), shard.budgetMillis(request), onDone, () -> internalFailure(request));
     }
 
     private @Nullable RequestFailure checkCongestion(
             KeyRequest<?> request, BucketShare share, int work, long nowNanos) {
         AdmissionGate gate = shard.ports.gate();
         LongSupplier remainingMillis =
-                () -> Math.min(request.budgetMillis(), request.deadline().remainingMillis());
+                () -> Math.min(shard.budgetMillis(request), request.deadline().remainingMillis());
         if (congestion.wouldDelayNeighbours(share, work, nowNanos)) {
             gate.countRefusal(AdmissionMetrics.ShedReason.BUCKET_SHARE);
             return BucketRefusals.overShare("time");

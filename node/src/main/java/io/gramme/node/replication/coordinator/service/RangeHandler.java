@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator.service;
 
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.replication.coordinator.ListPosition;
+import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
 import io.gramme.node.replication.coordinator.ListResult.ListedKey;
 import io.gramme.node.replication.coordinator.UnavailableFeature;
@@ -29,8 +30,8 @@ final class RangeHandler implements RequestHandler<RangeRequest, ListResult> {
         }
         NameRange remainder =
                 request.list().from().remainderOf(request.selection().range());
-        RangeQuery query =
-                new RangeQuery(route.partition(), remainder, request.list(), false, ListResult.MAX_VALUE_BYTES);
+        ListRequest list = request.list().withBudget(parts.shard().budgetMillis(request));
+        RangeQuery query = new RangeQuery(route.partition(), remainder, list, false, ListResult.MAX_VALUE_BYTES);
         new RangeOperation(parts, query, result -> onResult.accept(resultOf(request, route, result))).start();
     }
 

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.service;
 
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.replication.coordinator.KeyRequest;
@@ -10,7 +11,8 @@ import io.gramme.node.replication.coordinator.Selection;
 import io.gramme.ring.Key;
 
 /** A request for a page of a collection, which is routed, admitted and measured like a request for its key. */
-record RangeRequest(Selection.OfCollection selection, ListRequest list) implements KeyRequest<ListResult> {
+record RangeRequest(Selection.OfCollection selection, ListRequest list, Deadline deadline)
+        implements KeyRequest<ListResult> {
     @Override
     public Key key() {
         return selection.collection();
@@ -32,13 +34,8 @@ record RangeRequest(Selection.OfCollection selection, ListRequest list) implemen
     }
 
     @Override
-    public int budgetMillis() {
-        return list.budgetMillis();
-    }
-
-    @Override
-    public RangeRequest withBudget(int millis) {
-        return new RangeRequest(selection, list.withBudget(millis));
+    public RangeRequest withDeadline(Deadline newDeadline) {
+        return new RangeRequest(selection, list, newDeadline);
     }
 
     @Override

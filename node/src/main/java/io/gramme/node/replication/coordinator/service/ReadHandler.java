@@ -45,12 +45,11 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
 
     @Override
     public void start(ReadRequest request, Route route, Consumer<ReadResult> onResult) {
-        shard.recordMemory.await(request, route, onResult, (waitedMillis, onRead) -> {
-            if (waitedMillis == 0) {
-                read(request, route, onRead);
+        shard.recordMemory.await(request, route, onResult, (hasWaited, onRead) -> {
+            if (hasWaited) {
+                restart(request, newestRoute(route.partition()), onRead);
             } else {
-                long deadlineNanos = shard.nowNanos() + (request.budgetMillis() - waitedMillis) * 1_000_000L;
-                restart(request, newestRoute(route.partition()), deadlineNanos, onRead);
+                read(request, route, onRead);
             }
         });
     }
@@ -65,14 +64,14 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
         }
         int spareSlots = spareOwners.choose(
                 route.preferences(), level, node -> route.view().peer(node).reachable(), shard.nowNanos());
-        long deadlineNanos = shard.nowNanos() + request.budgetMillis() * 1_000_000L;
+
         Consumer<QuorumRead> onRead = outcome -> {
             if (hasOutdatedRegions(route, outcome, Quorums.readRegions(request, bucket))) {
-                restart(request, newestRoute(route.partition()), deadlineNanos, onResult);
+                restart(request, newestRoute(route.partition()), onResult);
                 return;
             }
             if (outcome instanceof QuorumRead.Failed missed && missed.staleResult() != null) {
-                searchVersions(request, missed.failure(), deadlineNanos, onResult);
+                searchVersions(request, missed.failure(), onResult);
                 return;
             }
             ReadResult result = resultOf(outcome, bucket);
@@ -91,24 +90,20 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
         }
         ReadCore.Options options = new ReadCore.Options(request.consistent(), request.readAfter(), true);
         ReadOperation.Query query =
-                new ReadOperation.Query(request.key(), level, options, request.budgetMillis(), request.timeline());
+                new ReadOperation.Query(request.key(), level, options, shard.budgetMillis(request), request.timeline());
         new ReadOperation(shard, route, query, onRead)
                 .chargedTo(request.requestId())
                 .start(spareSlots);
     }
 
     /** Repeats a stale read with the key's current context if the session's versions were purged or trimmed. */
-    private void searchVersions(
-            ReadRequest request, RequestFailure staleFailure, long deadlineNanos, Consumer<ReadResult> onResult) {
+    private void searchVersions(ReadRequest request, RequestFailure staleFailure, Consumer<ReadResult> onResult) {
         Route route = Invariants.checkNotNull(shard.route(request.key()), "a ring is never forgotten");
         CausalContext required = Invariants.checkNotNull(request.readAfter(), "only a session's read can be stale");
         Consumer<VersionSearch.Result> onSearched = result -> {
             if (result instanceof VersionSearch.Superseded superseded) {
-                restart(
-                        request.withReadAfter(superseded.current()),
-                        newestRoute(route.partition()),
-                        deadlineNanos,
-                        onResult);
+                restart(request.withReadAfter(superseded.current()), newestRoute(route.partition()), onResult);
+
             } else if (result instanceof VersionSearch.Lost) {
                 onResult.accept(Failures.conflict(
                         RequestFailure.Reason.STALE, VERSIONS_LOST, CausalContext.EMPTY, null, route));
@@ -116,7 +111,14 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
                 onResult.accept(staleFailure);
             }
         };
-        new VersionSearch(shard, route, request.key(), required, deadlineNanos, onSearched).start();
+        new VersionSearch(
+                        shard,
+                        route,
+                        request.key(),
+                        required,
+                        request.deadline().dueNanos(),
+                        onSearched)
+                .start();
     }
 
     /**
@@ -138,13 +140,10 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
         return Invariants.checkNotNull(shard.route(partition), "a ring is never forgotten");
     }
 
-    private void restart(ReadRequest request, Route route, long deadlineNanos, Consumer<ReadResult> onResult) {
+    private void restart(ReadRequest request, Route route, Consumer<ReadResult> onResult) {
         RequestFailure refusal = ServingCheck.refusal(route.ring());
         if (refusal == null) {
-            read(
-                    request.withBudget((int) Math.max(1, (deadlineNanos - shard.nowNanos()) / 1_000_000)),
-                    route,
-                    onResult);
+            read(request, route, onResult);
         } else {
             onResult.accept(refusal);
         }

@@ -1,6 +1,7 @@
 package io.gramme.node.replication.coordinator.service;
 
 import io.gramme.node.base.admission.BucketShare;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.admission.FairSlots;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.traces.OpenSpan;
@@ -155,7 +156,9 @@ public final class ShardCoordinator {
                     Outcome.NONE,
                     "r=" + request.r() + ", allowed 1.." + ring.shape().replicas()));
         } else if (request.selection() instanceof Selection.OfCollection collection) {
-            otherShards.coordinator().execute(new RangeRequest(collection, request), onResult);
+            otherShards
+                    .coordinator()
+                    .execute(new RangeRequest(collection, request, Deadline.after(request.budgetMillis())), onResult);
         } else if (strongListHandler != null && needsHomeRegion(ring, request)) {
             strongListHandler.accept(request, onResult);
         } else if (shard.ports.gate().isDraining()) {
@@ -202,7 +205,8 @@ public final class ShardCoordinator {
         return admission.holders() + listings.holders();
     }
 
-    <R> void execute(KeyRequest<R> request, Consumer<R> onResult) {
+    <R> void execute(KeyRequest<R> received, Consumer<R> onResult) {
+        KeyRequest<R> request = received.withDeadline(received.deadline().started(shard.nowNanos()));
         Consumer<R> onDone = admission.admit(request, onResult, refusal -> onResult.accept(request.failed(refusal)));
         if (onDone == null) {
             return;
@@ -222,7 +226,7 @@ public final class ShardCoordinator {
     private final class DiskWait<R> implements RequestTimer.Timed {
         private final KeyRequest<R> request;
         private final Consumer<R> onDone;
-        private final long queuedNanos = shard.nowNanos();
+
         private boolean finished;
 
         DiskWait(KeyRequest<R> request, Consumer<R> onDone) {
@@ -235,23 +239,18 @@ public final class ShardCoordinator {
             shard.prefetcher().whenCached(request.key(), request.storedPart(), request.valueBytes(), this::onCached);
         }
 
-        private int remainingMillis(long nowNanos) {
-            return (int) (request.budgetMillis() - (nowNanos - queuedNanos) / 1_000_000);
-        }
-
         private void onCached() {
-            long nowNanos = shard.nowNanos();
-            if (onTick(nowNanos)) {
+            if (onTick(shard.nowNanos())) {
                 finished = true;
-                start(request.withBudget(remainingMillis(nowNanos)), onDone);
+                start(request, onDone);
             }
         }
 
         @Override
         public boolean onTick(long nowNanos) {
-            if (!finished && remainingMillis(nowNanos) <= 0) {
+            if (!finished && request.deadline().millisUntilDue(nowNanos) <= 0) {
                 finished = true;
-                String detail = "the timeout of " + request.budgetMillis()
+                String detail = "the timeout of " + request.deadline().timeoutMillis()
                         + " ms expired while the coordinator read the key from its disk; retry, and check that disk";
                 onDone.accept(request.failed(RequestFailure.of(Reason.QUORUM_TIMEOUT, Outcome.NONE, detail)));
             }

@@ -113,8 +113,7 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
     /** Coordinates a write that another node forwarded. It is never forwarded again. */
     void onForward(Forward forward, @Nullable OpenSpan span, Responder responder) {
         long nowNanos = shard.nowNanos();
-        long remainingMillis = (responder.deadlineNanos() - nowNanos) / 1_000_000;
-        if (remainingMillis <= 0) {
+        if (responder.deadlineNanos() - nowNanos < 1_000_000) {
             responder.refuse(new NotServed(Refusal.Reason.EXPIRED));
             return;
         }
@@ -122,7 +121,6 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
         try {
             request = ForwardCodec.decode(
                     forward.body(),
-                    (int) remainingMillis,
                     new RequestTimeline(nowNanos, nowNanos, span),
                     startByMillis -> shard.deadlineOf(responder, startByMillis));
         } catch (MalformedRecordException e) {

@@ -35,8 +35,8 @@ public final class RecordMemory {
 
     /** The work that needs the record. */
     public interface Step<R> {
-        /** @param waitedMillis the time that the request has lost; if it is positive, any state may have changed */
-        void run(int waitedMillis, Consumer<R> onResult);
+        /** @param hasWaited whether the request had to wait, so that any state may have changed */
+        void run(boolean hasWaited, Consumer<R> onResult);
     }
 
     RecordMemory(Shard shard) {
@@ -66,7 +66,7 @@ public final class RecordMemory {
         }
         if (bytes <= MemoryBudget.TINY_BYTES) {
             // The limit on requests in flight bounds these.
-            step.run(0, onResult);
+            step.run(false, onResult);
             return;
         }
         MemoryHold hold = shard.ports
@@ -75,20 +75,19 @@ public final class RecordMemory {
                 .within(shard.ports.buckets().share(request.key().bucket()));
         Consumer<R> onDone = shard.inFlight.track(
                 request.key(),
-                request.budgetMillis(),
+                shard.budgetMillis(request),
                 result -> {
                     hold.release();
                     onResult.accept(result);
                 },
                 () -> request.failed(Failures.internal(isWrite ? Outcome.UNKNOWN : Outcome.NONE)));
-        long startNanos = shard.nowNanos();
         boolean[] hasReturned = {false};
-        hold.await(bytes, request.budgetMillis() / 2, shard.ports.timers(), reserved -> {
-            int waitedMillis = hasReturned[0] ? 1 + (int) ((shard.nowNanos() - startNanos) / 1_000_000) : 0;
-            if (!reserved || waitedMillis >= request.budgetMillis()) {
+        hold.await(bytes, shard.budgetMillis(request) / 2, shard.ports.timers(), reserved -> {
+            boolean hasWaited = hasReturned[0];
+            if (!reserved || (hasWaited && request.deadline().millisUntilDue(shard.nowNanos()) <= 0)) {
                 onDone.accept(request.failed(RequestFailure.memoryFull()));
             } else {
-                shard.contain(request.key(), () -> step.run(waitedMillis, onDone));
+                shard.contain(request.key(), () -> step.run(hasWaited, onDone));
             }
         });
         hasReturned[0] = true;

@@ -20,6 +20,7 @@ import io.gramme.node.cluster.transport.Transport.Responder;
 import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.cluster.transport.kryo.MessageRegistry;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
+import io.gramme.node.replication.coordinator.KeyRequest;
 import io.gramme.node.replication.coordinator.quorum.FallbackOrder;
 import io.gramme.node.replication.coordinator.quorum.PreferenceList;
 import io.gramme.node.replication.coordinator.quorum.Quorums;
@@ -295,10 +296,15 @@ public final class Shard {
                         : ports.agreedMillisAt().applyAsLong(member.id()));
     }
 
+    /** The time until a request's response is due, and at least 1 ms. */
+    public int budgetMillis(KeyRequest<?> request) {
+        return Math.max(1, request.deadline().millisUntilDue(nowNanos()));
+    }
+
     /** Returns the deadline of a change that a peer has forwarded, with its start time or 0. */
     public Deadline deadlineOf(Responder responder, long startByMillis) {
         long budgetMillis = (responder.deadlineNanos() - nowNanos()) / 1_000_000;
-        return pauses.deadline(responder.arrivalNanos(), new Deadline.Limits(budgetMillis, 0, startByMillis));
+        return pauses.deadline(responder.arrivalNanos(), 0, new Deadline.Limits(budgetMillis, 0, startByMillis));
     }
 
     /** Returns this shard's in-flight requests to a node, as a local estimate of its load. */

@@ -45,9 +45,9 @@ record ClientWrite(
      * slow.
      */
     ClientWrite afterRemoteRead(@Nullable KeyRecord mergedRecord) {
-        WriteRequest remainder = request.withBudget((int) Math.max(1, remainingMillis()));
+
         return new ClientWrite(
-                shard, relays, store, remainder, bucket, shard.nowNanos(), mergedRecord, onResult, onLocalEnd);
+                shard, relays, store, request, bucket, shard.nowNanos(), mergedRecord, onResult, onLocalEnd);
     }
 
     /** Returns a write with this one's times that stands for several patches. */
@@ -70,11 +70,11 @@ record ClientWrite(
     }
 
     long deadlineNanos() {
-        return startNanos + request.budgetMillis() * 1_000_000L;
+        return request.deadline().dueNanos();
     }
 
     /** The client's remaining time; may be negative. */
     long remainingMillis() {
-        return (deadlineNanos() - shard.nowNanos()) / 1_000_000;
+        return request.deadline().millisUntilDue(shard.nowNanos());
     }
 }

@@ -115,8 +115,7 @@ public final class ForwardCodec {
      * @param deadlineFor returns the write's deadline, given its start time or 0
      * @throws MalformedRecordException if the body was not produced by {@link #encode}
      */
-    public static WriteRequest decode(
-            byte[] body, int budgetMillis, RequestTimeline phases, LongFunction<Deadline> deadlineFor)
+    public static WriteRequest decode(byte[] body, RequestTimeline phases, LongFunction<Deadline> deadlineFor)
             throws MalformedRecordException {
         ByteSource source = new ByteSource(body, 0);
         int version = source.fixed8();
@@ -161,7 +160,7 @@ public final class ForwardCodec {
         WriteRequest.Options options =
                 new WriteRequest.Options(w, pw, preconditions, hasFlag(flags, RETURN_BODY), regions, attempt, mode);
         return new WriteRequest(
-                key, mutation, context, id, options, budgetMillis, requestId, phases, deadlineFor.apply(startByMillis));
+                key, mutation, context, id, options, requestId, phases, deadlineFor.apply(startByMillis));
     }
 
     private static RegionQuorum readRegions(ByteSource source) throws MalformedRecordException {

@@ -71,7 +71,7 @@ public final class ForwardOperation {
     private final boolean mayRepeat;
 
     private final Consumer<WriteResult> onResult;
-    private final long deadlineNanos;
+
     private final List<Integer> candidates = new ArrayList<>();
     private final List<FailedNode> failed = new ArrayList<>();
     private int nextCandidate;
@@ -97,15 +97,6 @@ public final class ForwardOperation {
 
     public ForwardOperation(
             LocalWrites localWrites, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
-        this(localWrites, route, request, localWrites.shard.nowNanos() + request.budgetMillis() * 1_000_000L, onResult);
-    }
-
-    private ForwardOperation(
-            LocalWrites localWrites,
-            Route route,
-            WriteRequest request,
-            long deadlineNanos,
-            Consumer<WriteResult> onResult) {
         this.localWrites = localWrites;
         this.shard = localWrites.shard;
         this.route = route;
@@ -119,7 +110,6 @@ public final class ForwardOperation {
                         shard.ports.randomness().nextLong(),
                         shard.ports.randomness().nextLong());
         this.onResult = onResult;
-        this.deadlineNanos = deadlineNanos;
     }
 
     /**
@@ -128,13 +118,12 @@ public final class ForwardOperation {
      */
     public static Consumer<WriteResult> forwardIfDiskFull(
             LocalWrites localWrites, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
-        long deadlineNanos = localWrites.shard.nowNanos() + request.budgetMillis() * 1_000_000L;
+
         return result -> {
             if (result instanceof RequestFailure failure
                     && failure.reason() == Reason.DISK_FULL
                     && failure.outcome() == Outcome.NONE) {
-                ForwardOperation forwarding =
-                        new ForwardOperation(localWrites, route, request, deadlineNanos, onResult);
+                ForwardOperation forwarding = new ForwardOperation(localWrites, route, request, onResult);
                 forwarding.recordRefusal(route.preferences().self(), failure);
                 forwarding.refusedLocally = true;
                 forwarding.start();
@@ -212,7 +201,7 @@ public final class ForwardOperation {
         if (done) {
             return;
         }
-        long remainingMillis = (deadlineNanos - shard.nowNanos()) / 1_000_000 - MARGIN_MILLIS;
+        int remainingMillis = request.deadline().millisUntilDue(shard.nowNanos()) - MARGIN_MILLIS;
         BucketSettings bucket = shard.ports.buckets().settings(request.key().bucket());
         RequestFailure late = WriteConditions.checkDeadline(request, bucket, shard, route);
         if (lateSuccess != null) {
@@ -229,7 +218,7 @@ public final class ForwardOperation {
             mayHedge &= nextCandidate == 1;
             isAttemptOpen = true;
             if (node == route.preferences().self()) {
-                coordinateLocally((int) remainingMillis);
+                coordinateLocally();
             } else {
                 forward(node, remainingMillis);
             }
@@ -406,7 +395,7 @@ public final class ForwardOperation {
         }
     }
 
-    private void coordinateLocally(int budgetMillis) {
+    private void coordinateLocally() {
         ShardStore store = shard.store();
         if (store == null || !shard.mayIssueDots(route)) {
             tryNext();
@@ -418,7 +407,6 @@ public final class ForwardOperation {
                 request.context(),
                 id,
                 nextOptions(),
-                budgetMillis,
                 request.requestId(),
                 request.timeline(),
                 request.deadline());

@@ -48,13 +48,12 @@ public final class LocalWrites {
     }
 
     public void start(ShardStore store, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
-        shard.recordMemory.await(request, route, onResult, (waitedMillis, onWritten) -> {
-            if (waitedMillis == 0) {
-                begin(ClientWrite.of(this, store, request, onWritten), route);
-            } else {
-                WriteRequest remainder = request.withBudget(request.budgetMillis() - waitedMillis);
-                ClientWrite write = ClientWrite.of(this, store, remainder, onWritten);
+        shard.recordMemory.await(request, route, onResult, (hasWaited, onWritten) -> {
+            ClientWrite write = ClientWrite.of(this, store, request, onWritten);
+            if (hasWaited) {
                 resume(write, route, newestRoute -> begin(write, newestRoute));
+            } else {
+                begin(write, route);
             }
         });
     }

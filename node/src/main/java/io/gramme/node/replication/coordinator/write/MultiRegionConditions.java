@@ -55,7 +55,7 @@ final class MultiRegionConditions {
                 request.key(),
                 null,
                 null,
-                request.budgetMillis(),
+                request.deadline(),
                 false,
                 missingContext,
                 request.requestId(),

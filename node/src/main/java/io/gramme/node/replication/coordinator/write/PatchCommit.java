@@ -438,7 +438,6 @@ final class PatchCommit {
                 null,
                 null,
                 request.options().returningBody(),
-                request.budgetMillis(),
                 request.requestId(),
                 request.timeline(),
                 request.deadline());

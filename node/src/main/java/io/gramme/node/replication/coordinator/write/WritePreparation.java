@@ -32,7 +32,7 @@ record WritePreparation(ClientWrite write, Route route) {
     void readQuorum(@Nullable CausalContext readAfter, boolean needsOwner, Consumer<QuorumRead> onRead) {
         WriteRequest request = write.request();
         ReadRequest read =
-                new ReadRequest(request.key(), null, null, request.budgetMillis(), false, null, request.requestId());
+                new ReadRequest(request.key(), null, null, request.deadline(), false, null, request.requestId());
         Quorums.Result quorum = Quorums.read(read, write.bucket(), write.shard().settings, route);
         ConsistencyLevel level = quorum.level();
         if (level == null) {

@@ -6,6 +6,7 @@ import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.app.Node;
 import io.gramme.node.app.PurgeFixture;
 import io.gramme.node.app.SimCluster;
+import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.replication.coordinator.ReadRequest;
@@ -32,7 +33,7 @@ class OldSessionSimTest {
     private static ReadResult read(PurgeFixture fixture, int index, Key key, CausalContext after) {
         List<ReadResult> results = new ArrayList<>();
         Node node = fixture.nodes.get(index).node;
-        ReadRequest request = new ReadRequest(key, null, null, 2_000, false, after, "get");
+        ReadRequest request = new ReadRequest(key, null, null, Deadline.after(2_000), false, after, "get");
         node.control().execute(() -> node.coordinator(0).execute(request, results::add));
         fixture.cluster.runUntil("a response", () -> !results.isEmpty());
         return results.get(0);

@@ -102,12 +102,12 @@ class ForwardCodecTest {
             Mutation mutation, @Nullable CausalContext context, Options options, long startByMillis, String hex)
             throws MalformedRecordException {
         WriteRequest request =
-                new WriteRequest(Key.of("b", "k"), mutation, context, ID, options, 500, "r", Deadline.NONE);
+                new WriteRequest(Key.of("b", "k"), mutation, context, ID, options, "r", Deadline.after(500));
         assertThat(HexFormat.of().formatHex(ForwardCodec.encode(request, ID, startByMillis)))
                 .isEqualTo(hex);
-        assertThat(ForwardCodec.decode(HexFormat.of().parseHex(hex), 500, request.timeline(), decodedMillis -> {
+        assertThat(ForwardCodec.decode(HexFormat.of().parseHex(hex), request.timeline(), decodedMillis -> {
                     assertThat(decodedMillis).isEqualTo(startByMillis);
-                    return Deadline.NONE;
+                    return request.deadline();
                 }))
                 .isEqualTo(request);
     }

@@ -3,12 +3,12 @@ package io.gramme.node.replication.rebalance;
 import io.gramme.node.base.runtime.Timers;
 
 /** Runs a task once: when {@link #complete} is called or the time is up. Confined to the timers' event loop. */
-final class Deadline {
+final class BoundedWait {
     private final Runnable task;
     private final Timers.Timer timer;
     private boolean done;
 
-    Deadline(Timers timers, long timeoutMillis, Runnable task) {
+    BoundedWait(Timers timers, long timeoutMillis, Runnable task) {
         this.task = task;
         this.timer = timers.schedule(timeoutMillis, this::runOnce);
     }
