@@ -21,14 +21,14 @@ class ResumeRestoreIT extends FakeNodeRestore {
     @Test
     void resumesIntoABucketOnlyWithinADayOfTheLastRun() throws IOException {
         backup.commit(BEFORE, value("saved", "k", "old"));
-        on("POST /v1/batch", "{'results':[{'status':412}]}");
+        interruptWrites();
         String arguments = "saved --into b -y --at " + BEFORE;
-        assertThat(restore(arguments).err()).contains("the restore is incomplete");
+        assertThat(restore(arguments).err()).contains("interruption");
         setLiveKeys("{'key':'other','siblings':[{'text':'of a client'}]}");
 
         for (int hours : List.of(20, 40)) {
             setTime(NOW + Duration.ofHours(hours).toMillis());
-            assertThat(restore(arguments).err()).contains("resuming", "the restore is incomplete");
+            assertThat(restore(arguments).err()).contains("resuming", "interruption");
         }
         setTime(NOW + Duration.ofHours(65).toMillis());
         assertThat(restore(arguments).err()).contains("is not resumed", "is not empty");
@@ -38,13 +38,17 @@ class ResumeRestoreIT extends FakeNodeRestore {
     @Test
     void countsTheDayForResumingFromTheWritesOfTheLastRunNotFromItsStart() throws IOException {
         backup.commit(BEFORE, value("saved", "k", "old"));
-        on("POST /v1/batch", "{'results':[{'status':412}]}");
+        interruptWrites();
         String arguments = "saved --into b -y --at " + BEFORE;
-        assertThat(restore(arguments).err()).contains("the restore is incomplete");
+        assertThat(restore(arguments).err()).contains("interruption");
 
         setTime(NOW + Duration.ofDays(1).toMillis());
 
         assertThat(restore(arguments).err()).contains("resuming");
+    }
+
+    private void interruptWrites() {
+        node.on("POST /v1/batch", 403, Map.of(), "{\"type\":\"x/forbidden\",\"detail\":\"interruption\"}");
     }
 
     /** Runs the command that an earlier run has printed, without any of that run's files. */
@@ -189,7 +193,9 @@ class ResumeRestoreIT extends FakeNodeRestore {
         Result raced = followOnAnotherMachine(commandAfter("saved settings", restore("--all --latest -y")));
 
         assertThat(raced.err()).contains("are kept (1)", "to keep these keys").doesNotContain("delete the keys");
-        assertThat(restore("--all --latest -y").err()).contains("are kept (1)");
+        assertThat(followOnAnotherMachine(commandAfter("saved settings", restore("--all --latest -y")))
+                        .err())
+                .contains("are kept (1)");
         assertThat(bodies("POST /v1/batch")).hasSize(2).noneMatch(body -> body.contains("bob"));
     }
 
@@ -227,7 +233,7 @@ class ResumeRestoreIT extends FakeNodeRestore {
     void aResumedRestoreRecognizesTheLifetimesThatItShifted() throws IOException {
         String saved = session(BEFORE + 600_000);
         backup.commit(BEFORE, event("saved", "written", saved), event("saved", "renewed", saved));
-        on("POST /v1/batch", "{'results':[{'status':412},{'status':412}]}");
+        interruptWrites();
         String arguments = "saved --into b -y --shift-ttl --at " + BEFORE;
         restore(arguments);
         setTime(NOW + 60_000);
@@ -240,7 +246,7 @@ class ResumeRestoreIT extends FakeNodeRestore {
     /** Leaves the note of a restore of the keys k and deleted, of which the target then has k. */
     private String interruptRestore(long writtenMillis) throws IOException {
         backup.commit(BEFORE, value("saved", "k", "old"), value("saved", "deleted", "old"));
-        on("POST /v1/batch", "{'results':[{'status':412},{'status':412}]}");
+        interruptWrites();
         String arguments = "saved --into b -y --at " + BEFORE;
         restore(arguments);
         setTime(NOW + Duration.ofHours(2).toMillis());
@@ -260,6 +266,18 @@ class ResumeRestoreIT extends FakeNodeRestore {
         assertThat(followOnAnotherMachine(commandAfter("even if they were deleted", refused))
                         .out())
                 .contains("keys written: 1");
+    }
+
+    @Test
+    void aRepeatedCommandRevivesNoKeyAfterARunThatEndedWithConflicts() throws IOException {
+        backup.commit(BEFORE, value("saved", "k", "old"), value("saved", "deleted", "old"));
+        on("POST /v1/batch", "{'results':[{'status':204},{'status':412}]}");
+        String arguments = "saved --into b -y --at " + BEFORE;
+        restore(arguments);
+        setLiveKeys("{'key':'k','siblings':[" + sibling("of a client", NOW) + "]}");
+
+        assertThat(restore(arguments).code()).isOne();
+        assertThat(bodies("POST /v1/batch")).hasSize(1);
     }
 
     @Test

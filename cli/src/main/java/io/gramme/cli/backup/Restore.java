@@ -409,13 +409,14 @@ final class Restore {
         long written = plan.changedKeys - (conflicts.keys - plan.refusedKeys);
         report.put("written", written).put("conflicts", conflicts.keys);
         console.document(report, () -> "keys written: " + written + ", conflicts: " + conflicts.keys + "\n");
+        // Every key has had its turn, so one that is missing from now on may have been deleted on purpose.
+        note.delete();
         if (conflicts.keys > 0) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
                     "the restore is incomplete: the keys with a conflict do not have their saved state",
                     remedy(conflicts));
         }
-        note.delete();
     }
 
     private String remedy(Conflicts conflicts) {

@@ -15,7 +15,9 @@ import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,6 +29,8 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -136,6 +140,15 @@ public final class ExportCommand implements Callable<Integer> {
         }
     }
 
+    private static boolean hasContent(Path target, boolean isCompressed) throws IOException {
+        try (InputStream stored = Files.newInputStream(target);
+                InputStream in = isCompressed ? new GZIPInputStream(stored) : stored) {
+            return in.read() >= 0;
+        } catch (ZipException | EOFException notGzip) {
+            return Files.size(target) > 0;
+        }
+    }
+
     private int exportTo(ExportFile output, boolean compress) throws IOException {
         partialFile = output.partial();
         Properties saved = checkpoint == null ? new Properties() : checkpoint.load();
@@ -147,7 +160,7 @@ public final class ExportCommand implements Callable<Integer> {
         if (Files.exists(output.target()) && !cli.yes) {
             throw new CommandFailure(ExitCodes.ERROR, file + " already exists", "use -y to overwrite it");
         }
-        if (Files.isRegularFile(output.target()) && Files.size(output.target()) > 0) {
+        if (Files.isRegularFile(output.target()) && hasContent(output.target(), compress)) {
             refuseToEmptyFile();
         }
         inspectBucket();

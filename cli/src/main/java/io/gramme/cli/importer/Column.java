@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A named column of a table. Unless the user sets its type, the type follows from all its values. */
@@ -74,6 +75,7 @@ final class Column {
     private long codes;
     private long markerCount;
     private long formattedNumbers;
+    private boolean hasEmptyCell;
     private boolean hasDecimalPoint;
     private boolean hasDecimalComma;
     private @Nullable Cell firstText;
@@ -129,6 +131,7 @@ final class Column {
 
     void observe(TableRow row, boolean isKey) {
         trimmedCells += row.trimmed().get(index) ? 1 : 0;
+        hasEmptyCell |= row.cell(this).isEmpty();
         emptyStrings += row.emptyStrings().get(index) ? 1 : 0;
         if (isNull(row) || ColumnType.TEXT.equals(declaredType)) {
             return;
@@ -231,8 +234,14 @@ final class Column {
      * @param markersInText the markers that may be ordinary text in other columns, such as NA for Namibia
      */
     String numericAdvice(Set<String> markersInText) {
-        String nulls = words.keySet().stream()
-                .map(word -> markers.contains(word) && !markersInText.contains(word) && !word.startsWith("--")
+        // With exact markers, empty cells stop being null in every column that has a marker.
+        boolean needsEmptyMarker = hasExactMarkers && hasEmptyCell && !words.isEmpty() && !nullMarkers.contains("");
+        String nulls = Stream.concat(words.keySet().stream(), needsEmptyMarker ? Stream.of("") : Stream.<String>empty())
+                .distinct()
+                .map(word -> !hasExactMarkers
+                                && markers.contains(word)
+                                && !markersInText.contains(word)
+                                && !word.startsWith("--")
                         ? word
                         : name + "=" + word)
                 .map(marker -> InputErrors.option("--null", marker))

@@ -21,7 +21,7 @@ final class CsvRows {
     private static final String UNESCAPED = "\0\b\f\n\r\t\013\032";
     private static final String POSTGRES_ESCAPES = "\\bfnrtv";
     private static final String MYSQL_ESCAPES = "\\0bnrtZ'\n\r\t";
-    private static final Pattern TEXT_ESCAPE = Pattern.compile("\\\\([\\\\0bfnrtv]|$)");
+    private static final Pattern TEXT_ESCAPE = Pattern.compile("\\\\([\\\\0bfnrtv\n\r]|$)");
 
     /** Outside tab-separated files, a path such as C:\temp is far more common than a value that only looks like one. */
     private static final Pattern WINDOWS_PATH = Pattern.compile("\\b[A-Za-z]:\\\\(?!\\\\)");
@@ -49,7 +49,8 @@ final class CsvRows {
         this.line = firstLine;
         this.separator = separator;
         this.options = options;
-        this.escape = options.escape != null ? options.escape : options.hasProgramDialect() ? '\\' : Integer.MIN_VALUE;
+        Character escapeChar = options.escapeChar();
+        this.escape = escapeChar == null ? Integer.MIN_VALUE : escapeChar;
         this.isMysql = options.dialect == Dialect.mysql;
         this.isExact = options.isExact();
         this.hasQuotes = !options.noQuotes
@@ -95,7 +96,7 @@ final class CsvRows {
     /** Whether the comment that was just read could be a row of this width, such as one with the key #fff. */
     boolean commentResemblesRow(int width) {
         return cell.chars().filter(c -> c == separator).count() + 1 == width
-                && !cell.toString().matches("(?s)\\S{1,2} .*");
+                && !cell.toString().matches("(?s)\\p{Punct}+ .*");
     }
 
     private void readCell(List<String> cells, BitSet quoted, BitSet trimmed, BitSet emptyStrings) throws IOException {
@@ -190,7 +191,7 @@ final class CsvRows {
             }
         }
         skipSpaces();
-        if (!isAtEndOfCell()) {
+        if (!isAtEndOfCell() && !startsWith("\r\n")) {
             throw unclosedQuote();
         }
     }

@@ -25,12 +25,12 @@ record NestedRecords(RecordKeys keys, Predicate<String> hasKeyFields) {
     Optional<String> advice(String json) {
         if (hasColumns(json)) {
             Map<String, String> members = JsonText.members(json);
-            boolean mayBeRecords = members.values().stream().allMatch(value -> value.startsWith("["))
+            boolean mayBeRecords = members.values().stream().noneMatch(value -> value.startsWith("{\"0\":"))
                     && Stream.concat(Stream.of("columns"), keys.keyFields().stream())
                             .noneMatch(members::containsKey);
             String option = InputErrors.option("--members", nameField(keys, List.of()));
-            return Optional.of(
-                    COLUMNS_ADVICE + (mayBeRecords ? "; otherwise, pass" + option + " if each list is a record" : ""));
+            return Optional.of(COLUMNS_ADVICE
+                    + (mayBeRecords ? "; otherwise, pass" + option + " if each member is a record" : ""));
         }
         Comparator<Place> order = Comparator.comparing(Place::hasKeys).thenComparingInt(place -> place.json.length());
         return places("", json).max(order).map(place -> {
@@ -78,7 +78,7 @@ record NestedRecords(RecordKeys keys, Predicate<String> hasKeyFields) {
         Predicate<String> isColumn =
                 value -> !value.startsWith("[{") && children(value).keySet().equals(rows);
         return members.size() > 1
-                && (rows.contains("0") || hasKeyColumn)
+                && (hasKeyColumn || (!rows.isEmpty() && rows.stream().allMatch(row -> row.matches("\\d+"))))
                 && members.values().stream().allMatch(isColumn);
     }
 

@@ -23,6 +23,9 @@ record TableHints(ImportText text, RecordKeys keys, TableOptions options) {
     private static final String NULL_ADVICE = "; for CSV that only writes \\N for null, pass --exact --null '\\N'";
     private static final Pattern COMMENT = Pattern.compile("(?m)^#( |#|$)");
 
+    /** A header whose first column is named #. */
+    private static final Pattern NUMBER_COLUMN = Pattern.compile("(?m)^#[,;|]");
+
     /** The advice for the first dialect that explains every row and escape, or {@code null} if there is none. */
     @Nullable
     String dialectAdvice(TableLayout layout, @Nullable Dialect suspected) throws IOException {
@@ -62,7 +65,7 @@ record TableHints(ImportText text, RecordKeys keys, TableOptions options) {
         if (options.comment != null || !COMMENT.matcher(text.head()).find()) {
             return null;
         }
-        for (String start : List.of("#", "# ")) {
+        for (String start : NUMBER_COLUMN.matcher(text.head()).find() ? List.of("# ") : List.of("#", "# ")) {
             Consumer<TableOptions> ignoreComments = copy -> copy.comment = start;
             TableFormat table = readWith(ignoreComments);
             if (table == null) {

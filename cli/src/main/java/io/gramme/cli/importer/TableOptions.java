@@ -110,6 +110,12 @@ final class TableOptions implements Cloneable {
         return dialect != null && dialect != Dialect.none;
     }
 
+    /** The character that escapes the next one, or {@code null} if there is none. */
+    @Nullable
+    Character escapeChar() {
+        return escape == null && hasProgramDialect() ? Character.valueOf('\\') : escape;
+    }
+
     /** Whether the dialect has a marker for null, so that an empty cell is an empty string. */
     boolean marksNull() {
         return dialect == Dialect.mysql || dialect == Dialect.postgres;
@@ -117,7 +123,7 @@ final class TableOptions implements Cloneable {
 
     /** Whether a marker of --null must be without quotes, and takes the place of the empty cell, as in PostgreSQL's CSV. */
     boolean hasExactMarkers() {
-        return exact && escape == null && !hasProgramDialect();
+        return exact && escapeChar() == null;
     }
 
     boolean isExact() {

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * @param mayEncloseText whether all text below the first line is in quotes, if the separator is a tab
  */
 record TableStyle(Dialect likelyDialect, boolean keepsCr, boolean hasCrlf, boolean mayEncloseText) {
-    private static final Pattern ESCAPE = Pattern.compile("(?s)\\\\.");
+
     private static final Pattern ENCLOSED = Pattern.compile("(?<![^\t\n])\"[^\"]*+\"(?=[\t\r\n])");
 
     /** The start of a file may end inside quotes. */
@@ -21,7 +21,8 @@ record TableStyle(Dialect likelyDialect, boolean keepsCr, boolean hasCrlf, boole
     private static final Pattern NUMBERS_AND_TIMES = Pattern.compile("[-+.:\\deE\\s]*+");
 
     static TableStyle of(String head, TableOptions options) {
-        String plain = ESCAPE.matcher(head).replaceAll("0");
+        Character escape = options.escapeChar();
+        String plain = escape == null ? head : head.replaceAll("(?s)" + Pattern.quote(escape.toString()) + ".", "0");
         String rows = plain.substring(plain.indexOf('\n') + 1, plain.lastIndexOf('\n') + 1);
         boolean mayHaveCr = options.hasProgramDialect() ? options.dialect == Dialect.mysql : options.exact;
         return new TableStyle(

@@ -276,6 +276,11 @@ class RecordExportIT {
         assertThat(refused.code()).isEqualTo(ExitCodes.NOT_FOUND);
         assertThat(export(dir.resolve("new.csv").toString(), "--prefix=x").code())
                 .isZero();
+        for (int run = 0; run < 2; run++) {
+            assertThat(export(dir.resolve("new.csv.gz").toString(), "-y", "--prefix=x")
+                            .code())
+                    .isZero();
+        }
         assertThat(export(file.toString(), "-y", "--prefix=a").code()).isZero();
         assertThat(file).content().contains("_value");
     }

@@ -51,6 +51,8 @@ class DatabaseExportTest {
             id\tv↵¶1\tx↵¶2\ty↵¶ | --dialect mysql | b/1  {`id`:1,`v`:`x`}¶b/2  {`id`:2,`v`:`y`}
             id,v,n↵¶1,`a¶``b``¶c`,5↵¶ | --exact | b/1  {`id`:1,`v`:`a\\n\\`b\\`\\nc`,`n`:5}
             1,`a\\¶b¶c¶d`,5↵¶ | --dialect mysql --columns id,v,n | b/1  {`id`:1,`v`:`a\\nb\\nc\\nd`,`n`:5}
+            id,v↵¶1,C:\\↵¶2,x↵¶ | --exact | b/1  {`id`:1,`v`:`C:\\\\`}¶b/2  {`id`:2,`v`:`x`}
+            id,v¶`a`,`x`↵¶`b`,`y`↵¶ | --dialect mysql | b/a  {`id`:`a`,`v`:`x`}¶b/b  {`id`:`b`,`v`:`y`}
             id,v¶1,NULL¶2,¶3,`NULL`¶ | --exact --null NULL | b/1  {`id`:1,`v`:null}¶b/2  {`id`:2,`v`:``}¶b/3  {`id`:3,`v`:`NULL`}
             id\tv¶1\t`{``a``:``x\\ny``}`¶ | ~~ | b/1  {`id`:1,`v`:`{\\`a\\`:\\`x\\\\ny\\`}`}
             1,`·x`¶2,``¶3,\\N¶ | --dialect mysql --columns id,v | b/1  {`id`:1,`v`:`·x`}¶b/2  {`id`:2,`v`:``}¶b/3  {`id`:3,`v`:null}
@@ -91,6 +93,8 @@ class DatabaseExportTest {
             id\tv¶1\t`a¶2\t\\N¶ | ~~ | --dialect postgres | b/1  {`id`:1,`v`:`\\`a`}¶b/2  {`id`:2,`v`:null}
             id\tv\tw¶1\ta↵\\nb\tx¶2\tc\ty¶ | ~~ | --dialect mysql | b/1  {`id`:1,`v`:`a\\r\\nb`,`w`:`x`}¶b/2  {`id`:2,`v`:`c`,`w`:`y`}
             id\tv¶1\ta\\nb¶2\tNULL¶ | ~~ | --dialect mysql --null NULL --no-quotes | b/1  {`id`:1,`v`:`a\\nb`}¶b/2  {`id`:2,`v`:null}
+            id,v¶#1 mug,x¶pen,y¶# 2 rows¶ | ~~ | --comment '# ' | b/#1 mug  {`id`:`#1 mug`,`v`:`x`}¶b/pen  {`id`:`pen`,`v`:`y`}
+            {`a`:{`1`:7,`2`:8},`b`:{`1`:5,`2`:6}} | ~~ | --members id | b/a  {`id`:`a`,`1`:7,`2`:8}¶b/b  {`id`:`b`,`1`:5,`2`:6}
             id,v¶#fff,white¶red,red¶# 2 rows¶ | ~~ | --comment '# ' | b/#fff  {`id`:`#fff`,`v`:`white`}¶b/red  {`id`:`red`,`v`:`red`}
             id,v¶1,`Main St¶Mons, BE`¶2,x¶ | --exact | --type v=text | b/1  {`id`:1,`v`:`Main St\\nMons, BE`}¶b/2  {`id`:2,`v`:`x`}
             {`p`:[1,2],`q`:[3,4]} | ~~ | --members id | b/p  {`id`:`p`,`value`:[1,2]}¶b/q  {`id`:`q`,`value`:[3,4]}
@@ -119,6 +123,10 @@ class DatabaseExportTest {
             {`id`:{`0`:1,`1`:2},`v`:{`0`:`x`,`1`:`y`}} | ~~ | one object per record | JSON Pointer
             {`id`:{`0`:1,`1`:2},`v`:{`0`:`x`,`1`:`y`}} | --row-numbers | one object per record | --members
             {`id`:[1,2],`v`:[`x`,`y`]} | ~~ | one object per record | --members
+            id,v¶1,`a\\¶b`¶ | ~~ | or --dialect mysql | cells changed
+            ~# Teams¶#,team,n¶1,x,7¶~ | --row-numbers | --comment '# ' | --comment '#'
+            {`a`:{`1`:7,`2`:8},`b`:{`1`:5,`2`:6}} | ~~ | one object per record | JSON Pointer
+            id,n¶1,5¶2,NA¶3,¶4,6¶ | --exact | --null n=NA --null n= makes it numeric | --null NA
             id,v,w¶1,`a¶## Steps`,x¶2,b¶ | ~~ | pass --short-rows | --comment
             id,v¶#fff,white¶red,red¶ | --comment '#' | line 2: a comment that looks like a record | cells changed
             id,v¶1,`a\\nb`¶2,`C:\\\\temp`¶ | ~~ | as in CSV, or --dialect mysql | cells changed
