@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code .ci/system} in a small repository, whose checks append their names to a journal. */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 @Timeout(300)
 class SystemRunnerIT {
     /** Waits in its first attempt, and passes in the second, if it gets its progress again. */

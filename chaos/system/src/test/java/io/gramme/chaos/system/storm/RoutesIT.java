@@ -10,10 +10,12 @@ import io.gramme.testkit.Await;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A storm accepts refusals, so it would not notice a request that never gets the response that it is meant for. */
+@Tag("slow")
 class RoutesIT {
     @Test
     @Timeout(600)
