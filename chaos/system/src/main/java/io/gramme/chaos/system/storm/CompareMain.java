@@ -12,17 +12,16 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
  * The command {@code ./chaos/run compare}: the build under test must complete every {@link Load} that an earlier
  * release completes with the same memory. It gets twice as much time, so that chance does not decide a close result.
+ * The releases get only the loads that the build has failed, because the others cannot be regressions.
  */
 public final class CompareMain {
     private static final String DEFAULTS =
@@ -35,9 +34,10 @@ public final class CompareMain {
     private final Optional<Path> tested;
     private final List<Long> seeds;
     private final List<Load> known;
-    private final Map<String, Path> releases = new LinkedHashMap<>();
+
     private final List<String> regressions = new ArrayList<>();
-    private int compared;
+    private int sent;
+    private int beyondAll;
 
     private CompareMain(String... arguments) {
         options = new CommandOptions(DEFAULTS, List.of(arguments));
@@ -62,17 +62,17 @@ public final class CompareMain {
     }
 
     private boolean run() throws IOException, InterruptedException, GeneralSecurityException {
-        for (String release : options.list("releases")) {
-            releases.put(release, distribution(release));
-        }
+
         for (String memoryMib : options.list("memory")) {
             for (int nodes : List.of(1, 3)) {
                 compare(new Setup(nodes, Integer.parseInt(memoryMib), true));
             }
         }
         regressions.forEach(regression -> log("FAILED: " + regression));
-        log("the build failed %d of the %d loads that an earlier release completed", regressions.size(), compared);
-        return regressions.isEmpty() && compared > 0;
+        log(
+                "of %d loads, the build failed %d that an earlier release completed, and %d that none did",
+                sent, regressions.size(), beyondAll);
+        return regressions.isEmpty() && sent > beyondAll;
     }
 
     private static Path distribution(String release) throws IOException, InterruptedException {
@@ -99,17 +99,18 @@ public final class CompareMain {
         }
         loads.forEach(load -> log("%s, %s: %s", load.name(), load.access(), load.crowds()));
         Duration limit = Duration.ofSeconds(options.number("seconds"));
-        Set<Load> required = new HashSet<>();
-        for (Map.Entry<String, Path> release : releases.entrySet()) {
-            Map<Load, String> failures = send(loads, release.getKey(), Optional.of(release.getValue()), setup, limit);
-            loads.stream().filter(load -> !failures.containsKey(load)).forEach(required::add);
-        }
-        compared += required.size();
-        send(loads, "the build", tested, setup, limit.multipliedBy(2)).forEach((load, failure) -> {
-            if (required.contains(load)) {
-                regressions.add(describe(load, setup) + ": " + failure);
+        Map<Load, String> failures = send(loads, "the build", tested, setup, limit.multipliedBy(2));
+        List<Load> unfinished = new ArrayList<>(failures.keySet());
+        sent += loads.size();
+        for (String release : options.list("releases")) {
+            if (!unfinished.isEmpty()) {
+                unfinished.retainAll(send(unfinished, release, Optional.of(distribution(release)), setup, limit)
+                        .keySet());
             }
-        });
+        }
+        beyondAll += unfinished.size();
+        unfinished.forEach(failures::remove);
+        failures.forEach((load, failure) -> regressions.add(describe(load, setup) + ": " + failure));
     }
 
     /** Returns the loads that a build has not completed, with the reasons. It restarts the nodes after each of them. */
