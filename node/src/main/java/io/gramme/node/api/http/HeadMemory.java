@@ -1,5 +1,6 @@
 package io.gramme.node.api.http;
 
+import io.gramme.node.api.http.exchange.ClientSockets;
 import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.admission.Progress;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the large request heads of one connection, from their first bytes until a response ends, and the decoder's
- * buffer that they have enlarged. Without room, or if a head is held for long while others need the memory, it closes
+ * buffer that they have enlarged. Without room, or if the request stalls while others need the memory, it closes
  * the connection, because there may be no request to respond to yet. Confined to the connection's event loop.
  */
 final class HeadMemory extends ChannelDuplexHandler {
@@ -32,6 +33,7 @@ final class HeadMemory extends ChannelDuplexHandler {
 
     private final MemoryBudget budget;
     private final Timers timers;
+    private final Progress progress;
     private @Nullable MemoryHold memory;
     private long undecodedBytes;
     private long decodedBytes;
@@ -43,6 +45,7 @@ final class HeadMemory extends ChannelDuplexHandler {
     private HeadMemory(MemoryBudget budget, Timers timers) {
         this.budget = budget;
         this.timers = timers;
+        this.progress = new Progress(budget);
     }
 
     static void install(ChannelPipeline pipeline, String routes, MemoryBudget budget, Timers timers) {
@@ -80,6 +83,9 @@ final class HeadMemory extends ChannelDuplexHandler {
                     .iteratorCharSequence()
                     .forEachRemaining(header -> decodedBytes +=
                             header.getKey().length() + header.getValue().length());
+        }
+        if (memory != null) {
+            progress.restart();
         }
         isInBody = !(message instanceof LastHttpContent);
         undecodedBytes = 0;
@@ -140,7 +146,8 @@ final class HeadMemory extends ChannelDuplexHandler {
             return;
         } else if (memory == null) {
             memory = budget.hold(MemoryPool.UPLOADS);
-            memory.yieldIfStalled(timers, new Progress(budget)::isStalled, context::close);
+            progress.restart();
+            memory.yieldIfStalled(timers, () -> isStalled(context), context::close);
         }
 
         memory.set(Math.min(bytes, MemoryBudget.SMALL_BYTES));
@@ -148,6 +155,10 @@ final class HeadMemory extends ChannelDuplexHandler {
         if (undecodedBytes > MemoryBudget.TINY_BYTES ? budget.isTight(MemoryPool.SMALL) : isExhausted()) {
             refuse(context);
         }
+    }
+
+    private boolean isStalled(ChannelHandlerContext context) {
+        return progress.isStalled() && ClientSockets.idleMillis(context.channel()) >= Progress.CLIENT_STALL_MILLIS;
     }
 
     private void release() {

@@ -1,5 +1,6 @@
 package io.gramme.node.api.http;
 
+import io.gramme.node.api.http.exchange.ClientSockets;
 import io.gramme.node.api.http.exchange.ConnectionInput;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.Json;
@@ -47,7 +48,7 @@ import java.util.function.LongSupplier;
  * mistaken for that body. The guard therefore closes the connection.
  *
  * <p>Idle connections are closed. A slow client that is still reading a large response is not idle, even if the
- * response was written in one call long ago.
+ * operating system took the response long ago.
  *
  * <p>An undecodable body gets a 400 if the method takes a body, because the request has had no effect yet. Other
  * methods ignore their body, so their normal response is still sent. In both cases the connection is closed, because
@@ -140,7 +141,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (!(event instanceof IdleStateEvent idle)) {
             context.fireUserEventTriggered(event);
-        } else if (!idle.isFirst()) {
+        } else if (!idle.isFirst() && ClientSockets.idleMillis(context.channel()) >= timeouts.idleMillis / 2) {
             context.close();
         }
     }

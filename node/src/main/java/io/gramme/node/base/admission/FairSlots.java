@@ -52,6 +52,15 @@ public final class FairSlots {
         return most;
     }
 
+    /** The sum over the buckets that each hold more than this. */
+    long heldByThoseAbove(long slots) {
+        long sum = 0;
+        for (long held : heldByBucket.values()) {
+            sum += held > slots ? held : 0;
+        }
+        return sum;
+    }
+
     /** The mean over the buckets that hold any slots. */
     long meanHeld() {
         return used / Math.max(1, heldByBucket.size());

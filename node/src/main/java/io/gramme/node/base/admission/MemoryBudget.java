@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A request fits while the <em>other</em> requests hold less than the pool's limit, so the largest one fits too. If
  * its bucket holds more, the two together must be within the bucket's share. What one bucket holds beyond four fifths of
- * a pool does not count against the others, so that a slow transfer of the largest size blocks only its own bucket. A
- * ceiling on all pools together keeps several requests from overshooting at once.
+ * a pool does not count against the others, so that a slow transfer of the largest size blocks only its own bucket.
+ * Against a bucket that needs less than a fifth, all larger ones count as one. A ceiling on all pools together keeps several requests from overshooting at once.
  *
  * <p>Waits cannot form a cycle, even between nodes: a body waits before its request holds anything, a coordinator waits
  * for a record while it holds only a body, and replicas never wait.
@@ -150,6 +150,11 @@ public final class MemoryBudget {
         return pool(pool).usedBytes.get();
     }
 
+    /** What one share holds of a pool, without its tiny holds. */
+    public synchronized long usedBytes(MemoryPool pool, BucketShare share) {
+        return pool(pool).bytesByBucket.held(share);
+    }
+
     /** The bytes in all pools. */
     public long totalBytes() {
         return pools.keySet().stream().mapToLong(this::usedBytes).sum();
@@ -186,12 +191,16 @@ public final class MemoryBudget {
                 : state.bytesByRequest.getOrDefault(claim.requestId, 0L);
         long othersBytes = state.usedBytes.get() - ownBytes;
         if (claim.share != null && claim.pool != MemoryPool.SMALL) {
-            othersBytes -= Math.max(0, state.bytesByBucket.mostHeldByOthers(claim.share) - state.limitBytes / 5 * 4);
+            long fifthBytes = state.limitBytes / 5;
+            long bulkBytes = state.bytesByBucket.held(claim.share) + claim.addedBytes <= fifthBytes
+                    ? state.bytesByBucket.heldByThoseAbove(fifthBytes)
+                    : state.bytesByBucket.mostHeldByOthers(claim.share);
+            othersBytes -= Math.max(0, bulkBytes - 4 * fifthBytes);
         }
         boolean fits = isWithinShare(claim, ownBytes, othersBytes)
                 && (claim.pool == MemoryPool.SMALL || isWithinLimit(claim, ownBytes, othersBytes));
         if (!fits) {
-            lookForStalledTransfers();
+            lookForStalledTransfers(claim);
         }
         return fits;
     }
@@ -255,7 +264,7 @@ public final class MemoryBudget {
         if (bytes <= 0 || othersBytes < (isTiny ? state.limitBytes : state.limitBytes / 4 * 3)) {
             return true;
         }
-        lookForStalledTransfers();
+        lookForStalledTransfers(claim);
         if (!evenIfFull) {
             state.usedBytes.addAndGet(-bytes);
         }
@@ -281,12 +290,12 @@ public final class MemoryBudget {
         return clock.monotonicMillis();
     }
 
-    private void lookForStalledTransfers() {
+    private void lookForStalledTransfers(Claim refused) {
         long nowMillis = nowMillis();
         if (nowMillis - nextScanMillis >= 0) {
             nextScanMillis = nowMillis + SCAN_INTERVAL_MILLIS;
             synchronized (this) {
-                watches.forEach(watch -> watch.onShortage(nowMillis));
+                watches.forEach(watch -> watch.onShortage(refused, nowMillis));
             }
         }
     }

@@ -226,15 +226,18 @@ public final class MemoryHold implements AutoCloseable {
             this.checkedMillis = owner.nowMillis();
         }
 
-        void onShortage(long nowMillis) {
-            if (nowMillis - checkedMillis >= CHECK_MILLIS && owner.isTight(countedIn)) {
+        /** A transfer's own bucket can be short of memory although most of the pool is free. */
+        void onShortage(Claim refused, long nowMillis) {
+            boolean isInTheWay = owner.isTight(countedIn)
+                    || (refused.pool() == countedIn && share != null && share.equals(refused.share()));
+            if (isInTheWay && nowMillis - checkedMillis >= CHECK_MILLIS) {
                 checkedMillis = nowMillis;
                 timers.schedule(0, this::check);
             }
         }
 
         private void check() {
-            if (equals(watch) && owner.isTight(countedIn) && isStalled.getAsBoolean()) {
+            if (equals(watch) && isStalled.getAsBoolean()) {
                 stopYielding();
                 owner.countRefusal(ShedReason.SLOW_CLIENT);
                 evict.run();

@@ -108,7 +108,7 @@ class ConnectionInputTest {
     }
 
     private void makeMemoryScarce() {
-        others.set(memory.limitBytes(MemoryPool.SMALL) / 4);
+        others.set(memory.limitBytes(MemoryPool.SMALL) / 2);
     }
 
     @AfterEach
@@ -186,6 +186,40 @@ class ConnectionInputTest {
     }
 
     @Test
+    void bytesThatAHalfCloseTakesFromAStoppedSocketCountTheStop() {
+        makeMemoryScarce();
+        Connection connection = new Connection().receive(put("a", "1") + put("b", "2"), false);
+        pass(4_000);
+        connection.receive(put("late", "3"));
+        connection.channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
+        connection.respond();
+        connection.respond();
+
+        assertThat(connection.waitedMillis).containsExactly(0L, 4_000L, 4_000L);
+    }
+
+    @Test
+    void idleConnectionsDoNotStopAPipelineFromBeingRead() {
+        others.set(memory.limitBytes(MemoryPool.SMALL) / 3);
+
+        assertThat(new Connection().receive(put("k", "v").repeat(40)).isReading())
+                .isTrue();
+    }
+
+    @Test
+    void anUploadThatCannotBeHeldIsRefusedInsteadOfDisconnected() {
+        Connection connection = new Connection().receive("PUT /k HTTP/1.1\r\nContent-Length: 60000\r\n\r\n");
+        connection.input.setPaused(true);
+        connection.input.onNoRoom(() -> connection.input.setPaused(false));
+        others.set(memory.limitBytes(MemoryPool.SMALL));
+
+        connection.receive("v".repeat(60_000)).channel.runPendingTasks();
+
+        assertThat(connection.channel.isOpen()).isTrue();
+        assertThat(connection.requests).hasSize(1);
+    }
+
+    @Test
     void aSenderThatNeverCatchesUpOutrunsAStop() {
         makeMemoryScarce();
         String request = put("k", "v".repeat(60_000));
@@ -198,7 +232,7 @@ class ConnectionInputTest {
             connection.receive(shifted, false);
         }
 
-        assertThat(connection.waitedMillis.get(200)).isEqualTo(6_000);
+        assertThat(connection.waitedMillis.get(60)).isEqualTo(6_000);
         assertThat(connection.waitedMillis.get(500)).isZero();
     }
 

@@ -18,6 +18,7 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -75,6 +76,24 @@ class HeadMemoryTest {
             assertThat(send(LARGE_HEAD + "\r\n").inboundMessages()).isEmpty();
             assertThat(send(GET).inboundMessages()).isNotEmpty();
         }
+    }
+
+    @Test
+    void aRequestWithALargeHeadYieldsOnlyIfItsBodyStalls() {
+        String head = LARGE_HEAD + "Content-Length: 100\r\n\r\n";
+        EmbeddedChannel slow = send(head);
+        EmbeddedChannel stalled = send(head);
+        try (MemoryHold others = memory.hold(MemoryPool.SMALL)) {
+            others.add(memory.limitBytes(MemoryPool.SMALL) * 4 / 5);
+            for (int second = 0; second < 10; second++) {
+                slow.writeInbound(Unpooled.wrappedBuffer(new byte[5]));
+                assertThat(memory.hold(MemoryPool.UPLOADS).tryAdd(10_000)).isFalse();
+                loop.runFor(Duration.ofSeconds(1));
+            }
+        }
+
+        assertThat(slow.isOpen()).isTrue();
+        assertThat(stalled.isOpen()).isFalse();
     }
 
     @Test

@@ -6,6 +6,8 @@ import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.metrics.MemoryPool;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -43,7 +45,7 @@ class PipelinedChangesIT {
                     MemoryHold small = memory.hold(MemoryPool.SMALL)) {
                 uploads.add(memory.limitBytes(MemoryPool.UPLOADS));
                 // The node then stops reading, and the second put stays in the socket.
-                small.add(memory.limitBytes(MemoryPool.SMALL) / 3);
+                small.add(memory.limitBytes(MemoryPool.SMALL) / 2);
                 http.write(requests.getBytes(StandardCharsets.US_ASCII));
                 Thread.sleep(2_500);
             }
@@ -52,6 +54,27 @@ class PipelinedChangesIT {
             assertThat(http.read(false).status()).isEqualTo(504);
         }
         assertThat(RawHttp.get(NODES.dataPort(), "/v1/kv/b/late").status()).isEqualTo(404);
+    }
+
+    @Test
+    void aSlowReaderThatHasClosedItsSendingSideGetsALargeResponse() throws Exception {
+        int valueBytes = 1_000_000;
+        RawHttp.send(NODES.dataPort(), "PUT", "/v1/kv/half/large?timeout=1m", "v".repeat(valueBytes));
+        int gets = 12;
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), NODES.dataPort())) {
+            socket.getOutputStream()
+                    .write("GET /v1/kv/half/large?timeout=1m HTTP/1.1\r\nHost: h\r\n\r\n"
+                            .repeat(gets)
+                            .getBytes(StandardCharsets.US_ASCII));
+            socket.shutdownOutput();
+            long received = 0;
+            for (int count = 1; count > 0; received += count) {
+                Thread.sleep(10);
+                count = socket.getInputStream().readNBytes(100_000).length;
+            }
+
+            assertThat(received).isGreaterThan((long) gets * valueBytes);
+        }
     }
 
     /** The put is refused if the node needs more than a moment to start it, but the response must be true. */

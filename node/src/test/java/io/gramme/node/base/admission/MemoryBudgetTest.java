@@ -176,6 +176,29 @@ class MemoryBudgetTest {
         assertThat(events).containsExactly("bulk admitted", "quiet admitted", "quiet admitted", "quiet admitted");
     }
 
+    @Test
+    void twoSharesThatOverfillAPoolLeaveAFifthToModestOnes() {
+        upload("token", 2 * LIMIT);
+        upload("bulk", LIMIT / 4);
+        upload("third", LIMIT / 4);
+        for (int i = 0; i < 6; i++) {
+            upload("quiet" + i, LIMIT / 20);
+        }
+
+        assertThat(events).hasSize(7).doesNotContain("third admitted").endsWith("quiet4 admitted");
+    }
+
+    @Test
+    void aStalledTransferYieldsToItsOwnRetryInAPoolThatIsMostlyFree() {
+        MemoryHold dead = upload("bulk", LIMIT * 9 / 20);
+        dead.yieldIfStalled(timers, () -> true, dead::release);
+        run(1_000);
+        upload("bulk", LIMIT * 9 / 20);
+        run(1);
+
+        assertThat(events).containsExactly("bulk admitted", "bulk admitted");
+    }
+
     private MemoryHold upload(String bucket, long bytes) {
         MemoryHold hold =
                 memory.hold(MemoryPool.UPLOADS).within(BucketShare.of(bucket.getBytes(StandardCharsets.UTF_8), 0));

@@ -27,7 +27,7 @@ final class HonestClient {
 
     private static final Pattern DONE_ROW = Pattern.compile("\"status\":2");
     /** 413 marks the reads that did not fit into a batch's response. */
-    private static final Pattern FAILED_ROW = Pattern.compile("\"status\":(?!2|413|503).{0,300}");
+    private static final Pattern FAILED_ROW = Pattern.compile("\"status\":(?!2|408|413|503).{0,300}");
 
     private static final Pattern CURSOR = Pattern.compile("\"cursor\":\"([^\"]+)\"");
     private static final Pattern LAST_PAGE = Pattern.compile("\"(end|caughtUp)\":true");
@@ -136,8 +136,9 @@ final class HonestClient {
             throw new AssertionError("a response contains " + row.group());
         });
         Optional<Task> rest = group.route().isBatch() ? restOfBatch(task, outline) : nextPage(task, outline);
-        if (outline.contains("\"status\":503")) {
-            refuse(rest.orElse(task), "503 within a response", DEFAULT_RETRY_SECONDS);
+        // After a pause, a node reports a batch's refusals as 408.
+        if (outline.contains("\"status\":503") || outline.contains("\"status\":408")) {
+            refuse(rest.orElse(task), "a refusal within a response", DEFAULT_RETRY_SECONDS);
         } else {
             rest.ifPresent(unfinished::add);
         }

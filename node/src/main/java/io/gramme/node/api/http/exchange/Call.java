@@ -60,8 +60,12 @@ public interface Call {
         return 0;
     }
 
-    /** Holds back the rest of the body, or lets it arrive again. */
-    default void setReading(boolean enabled) {}
+    /**
+     * Holds back the rest of the body, or lets it arrive again.
+     *
+     * @param onNoRoom must let it arrive, because there is no memory to hold it back
+     */
+    default void setReading(boolean enabled, Runnable onNoRoom) {}
 
     /** Sets the task for when the client has closed its sending side. It may still read the response. */
     default void onInputEnd(Runnable task) {}

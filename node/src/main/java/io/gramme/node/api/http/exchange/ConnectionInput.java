@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * and with the time of their arrival. Vert.x therefore never queues a request, and each request knows how long it has
  * waited. Held bytes are copied to the heap and count in the memory budget. Reading continues while memory is
  * plentiful, because the time of arrival is known exactly only for bytes that have been read. For those that were left
- * in the socket, the {@link SocketBacklog} gives a bound. If there is no room even for the bytes of one read, the
- * connection is closed.
+ * in the socket, the {@link SocketBacklog} gives a bound. If there is no room even for the bytes of one read, a
+ * request that waits for memory is refused, and any other connection is closed.
  */
 public final class ConnectionInput extends ChannelDuplexHandler {
     private static final AttributeKey<ConnectionInput> KEY = AttributeKey.valueOf("gramme-input");
@@ -54,7 +54,7 @@ public final class ConnectionInput extends ChannelDuplexHandler {
     private @Nullable MemoryHold pinned;
 
     private Runnable onEnd = () -> {};
-    private long stoppedSinceNanos;
+    private Runnable onNoRoom = () -> {};
     private long waitedNanos;
     private int takenBytes;
     private int retainedBytes;
@@ -93,6 +93,11 @@ public final class ConnectionInput extends ChannelDuplexHandler {
     public void setPaused(boolean paused) {
         isPaused = paused;
         scheduleDelivery();
+    }
+
+    /** Sets the task that ends the current pause if its input cannot be held any longer. */
+    public void onNoRoom(Runnable task) {
+        onNoRoom = task;
     }
 
     /** Records whether the bytes delivered so far end within a request. */
@@ -141,7 +146,7 @@ public final class ConnectionInput extends ChannelDuplexHandler {
         hasReadSinceResuming = true;
         isSocketEmpty = false;
         try {
-            long inSocketNanos = backlog.onBytes(bytes.readableBytes());
+            long inSocketNanos = backlog.onBytes(bytes.readableBytes(), clock.monotonicNanos());
             if (held.isEmpty() && !isBlocked()) {
                 deliver(bytes, inSocketNanos);
             }
@@ -165,17 +170,25 @@ public final class ConnectionInput extends ChannelDuplexHandler {
         MemoryHold memory = budget.hold(MemoryPool.UPLOADS).within(SHARE);
         // The overhead must not move a full read out of the pool for small requests.
         int countedBytes = Math.min(bytes.readableBytes() + CHUNK_OVERHEAD_BYTES, MemoryBudget.SMALL_BYTES);
-        if (memory.tryAdd(Math.max(countedBytes, bytes.readableBytes()))) {
-            held.add(new Chunk(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(bytes)), arrivalNanos, memory));
-            updateReading();
-        } else {
-            shed();
-        }
+        held.add(new Chunk(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(bytes)), arrivalNanos, memory));
+        reserveOrClose(memory, Math.max(countedBytes, bytes.readableBytes()));
+        updateReading();
     }
 
-    private void shed() {
+    /** Bytes that are about to be delivered may exceed the share. */
+    private void reserveOrClose(MemoryHold memory, int bytes) {
+        if (memory.tryAdd(bytes)) {
+            return;
+        }
         budget.countRefusal(ShedReason.MEMORY);
-        ClientSockets.close(context().channel());
+        if (isPaused) {
+            onNoRoom.run();
+        }
+        if (isDeliveryScheduled && !isBlocked()) {
+            memory.add(bytes);
+        } else {
+            ClientSockets.close(context().channel());
+        }
     }
 
     @Override
@@ -196,9 +209,7 @@ public final class ConnectionInput extends ChannelDuplexHandler {
         }
         if (bytes > MemoryBudget.TINY_BYTES && context().channel().isActive()) {
             pinned = budget.hold(MemoryPool.UPLOADS).within(SHARE);
-            if (!pinned.tryAdd(bytes)) {
-                shed();
-            }
+            reserveOrClose(pinned, bytes);
         }
     }
 
@@ -236,19 +247,23 @@ public final class ConnectionInput extends ChannelDuplexHandler {
     }
 
     private void updateReading() {
-        boolean wanted = held.isEmpty() || budget.usedBytes(MemoryPool.SMALL) < budget.limitBytes(MemoryPool.SMALL) / 4;
-        if (wanted == isReading || hasEnded) {
+        boolean wanted = held.isEmpty()
+                || (!budget.isTight(MemoryPool.SMALL)
+                        && budget.usedBytes(MemoryPool.SMALL, SHARE) < budget.limitBytes(MemoryPool.SMALL) / 4);
+        if (wanted == isReading || hasEnded || !context().channel().isActive()) {
             return;
         }
         isReading = wanted;
         if (wanted) {
-            backlog.onStopEnded(clock.monotonicNanos() - stoppedSinceNanos);
+            backlog.onResumed(
+                    clock.monotonicNanos(),
+                    ClientSockets.receiveBufferBytes(context().channel()));
             isSocketEmpty = false;
             hasReadSinceResuming = false;
             countPinned(retainedBytes);
             context().executor().schedule(this::afterPoll, 0, TimeUnit.NANOSECONDS);
         } else {
-            stoppedSinceNanos = clock.monotonicNanos();
+            backlog.onStopped(clock.monotonicNanos());
         }
         context().channel().config().setAutoRead(wanted);
     }
@@ -271,6 +286,7 @@ public final class ConnectionInput extends ChannelDuplexHandler {
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
             hasEnded = true;
+            ClientSockets.keepWritable(context.channel());
             onEnd.run();
             scheduleDelivery();
         } else {

@@ -114,9 +114,10 @@ public record HttpCall(HttpServerRequest request, RequestGate.@Nullable Ports po
     }
 
     @Override
-    public void setReading(boolean enabled) {
+    public void setReading(boolean enabled, Runnable onNoRoom) {
         Channel channel = channel();
         if (channel != null) {
+            ConnectionInput.of(channel).onNoRoom(enabled ? () -> {} : onNoRoom);
             ConnectionInput.of(channel).setPaused(!enabled);
         }
     }

@@ -33,7 +33,7 @@ final class RequestBody implements Call.BodyReader {
     private final MemoryHold memory;
     private @Nullable Progress progress;
     private byte[] buffered = EMPTY;
-    private long declaredBytes;
+
     private long reservedBytes;
     private long length;
     private long memoryWaitMillis;
@@ -61,7 +61,7 @@ final class RequestBody implements Call.BodyReader {
     }
 
     void read() {
-        declaredBytes = call.bodyBytes();
+        long declaredBytes = call.bodyBytes();
         if (declaredBytes > maxBytes && call.expectsContinue()) {
             // The client may still send the body, so the connection cannot be reused.
             rejectAndClose(declaredBytes + " bytes");
@@ -96,7 +96,7 @@ final class RequestBody implements Call.BodyReader {
                     memoryWaitMillis += exchange.nowMillis() - startMillis;
                     setPaused(false);
                     if (!reserved) {
-                        exchange.problem(Problem.of(RequestFailure.memoryFull()));
+                        refuse();
                     } else if (complete) {
                         deliver();
                     } else if (call.isBodyPending()) {
@@ -104,6 +104,10 @@ final class RequestBody implements Call.BodyReader {
                     }
                 });
         setPaused(memory.isWaiting());
+    }
+
+    private void refuse() {
+        exchange.problem(Problem.of(RequestFailure.memoryFull()));
     }
 
     private void yieldIfStalled() {
@@ -115,7 +119,7 @@ final class RequestBody implements Call.BodyReader {
     private void setPaused(boolean pause) {
         if (paused != pause) {
             paused = pause;
-            call.setReading(!pause);
+            call.setReading(!pause, this::refuse);
         }
     }
 

@@ -6,26 +6,40 @@ package io.gramme.node.api.http.exchange;
  * read, if the connection has not caught up before. Confined to the connection's event loop.
  */
 final class SocketBacklog {
-    /** More than Linux lets a send buffer and a receive buffer grow to by default. */
-    static final long BUFFERED_BYTES = 12 << 20;
+    /** The default limit of a sender's buffer on Linux. The size of this node's own buffer is known. */
+    private static final long SENDER_BYTES = 4 << 20;
 
     private long earlierNanos;
     private long recentNanos;
     private long recentBytes;
+    private long bufferedBytes;
+    private long stoppedSinceNanos;
+    private boolean isStopped;
 
-    void onStopEnded(long stoppedNanos) {
-        recentNanos += stoppedNanos;
+    void onStopped(long nowNanos) {
+        isStopped = true;
+        stoppedSinceNanos = nowNanos;
     }
 
-    /** Returns the longest time for which these bytes can have waited. */
-    long onBytes(int count) {
-        if (recentBytes > BUFFERED_BYTES) {
+    /** @param receiveBufferBytes how much the socket can hold */
+    void onResumed(long nowNanos, long receiveBufferBytes) {
+        isStopped = false;
+        recentNanos += nowNanos - stoppedSinceNanos;
+        bufferedBytes = receiveBufferBytes + SENDER_BYTES;
+    }
+
+    /**
+     * Returns the longest time for which these bytes can have waited. They may come during a stop, because the transport
+     * empties a socket whose client has closed its side.
+     */
+    long onBytes(int count, long nowNanos) {
+        if (recentBytes > bufferedBytes) {
             earlierNanos = recentNanos;
             recentNanos = 0;
             recentBytes = 0;
         }
         recentBytes += count;
-        return earlierNanos + recentNanos;
+        return earlierNanos + recentNanos + (isStopped ? nowNanos - stoppedSinceNanos : 0);
     }
 
     /** Forgets all stops, because nothing waits any more. */
