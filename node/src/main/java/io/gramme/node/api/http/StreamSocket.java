@@ -16,6 +16,7 @@ import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.ReferenceCountUtil;
 import io.vertx.core.internal.ContextInternal;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -129,7 +130,7 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
 
     @Override
     public void setReading(boolean on) {
-        input.setPaused(!on);
+        input.setPaused(!on, () -> Objects.requireNonNull(session).onNoRoom());
     }
 
     @Override

@@ -48,10 +48,15 @@ public final class PauseDetector {
 
     private static final class Stall {
         final long startNanos;
+
+        /** The part that only the wall clock has shown. */
+        final long suspendedNanos;
+
         int ticksLeft;
         long closedNanos;
 
-        Stall(long startNanos, int ticks) {
+        Stall(long startNanos, long suspendedNanos, int ticks) {
+            this.suspendedNanos = suspendedNanos;
             this.startNanos = startNanos;
             this.ticksLeft = ticks;
         }
@@ -98,7 +103,8 @@ public final class PauseDetector {
         long gapMillis = gapMillis(nowNanos, wallMillis);
         if (gapMillis > MIN_STALL_MILLIS) {
             int ticks = (int) Math.min(MAX_WINDOW_TICKS, MIN_WINDOW_TICKS + gapMillis / STALL_MILLIS_PER_TICK);
-            stalls.addFirst(new Stall(nowNanos - Math.min(gapMillis + 1, Integer.MAX_VALUE) * 1_000_000, ticks));
+            long startNanos = nowNanos - Math.min(gapMillis + 1, Integer.MAX_VALUE) * 1_000_000;
+            stalls.addFirst(new Stall(startNanos, seenNanos - startNanos, ticks));
             openWindows++;
             if (stalls.size() > MAX_REMEMBERED && stalls.removeLast().ticksLeft > 0) {
                 openWindows--;
@@ -134,7 +140,10 @@ public final class PauseDetector {
             for (Stall stall : stalls) {
                 if (stall.ticksLeft > 0 || stall.closedNanos - firstReadNanos > 0) {
                     long endNanos = stall.ticksLeft > 0 ? nowNanos : stall.closedNanos;
-                    waitedNanos = Math.max(waitedNanos, endNanos - stall.startNanos);
+                    // The held time includes the rest of the stall.
+                    long beforeHeldNanos = nowNanos - heldMillis * 1_000_000 - stall.startNanos;
+                    long stalledNanos = Math.min(endNanos - stall.startNanos, beforeHeldNanos);
+                    waitedNanos = Math.max(waitedNanos, Math.max(stalledNanos, stall.suspendedNanos));
                 }
             }
         }

@@ -89,6 +89,10 @@ class ConnectionInputTest {
             return receive(text, true);
         }
 
+        void setPaused(boolean paused) {
+            input.setPaused(paused, () -> {});
+        }
+
         void respond() {
             input.setResponding(false);
             channel.runPendingTasks();
@@ -140,7 +144,7 @@ class ConnectionInputTest {
                     connection.receive(bytes.substring(sent, end));
                 }
                 sent = end;
-                connection.input.setPaused(random.nextInt(4) == 0);
+                connection.setPaused(random.nextInt(4) == 0);
                 connection.channel.runPendingTasks();
                 assertThat(connection.requests).hasSizeBetween(answered, answered + 1);
                 if (connection.requests.size() > answered && random.nextBoolean()) {
@@ -170,11 +174,11 @@ class ConnectionInputTest {
     void aRequestBehindAPausedBodyCountsTheStopEvenIfItsSenderWasHeldBack() {
         makeMemoryScarce();
         Connection connection = new Connection().receive("PUT /large HTTP/1.1\r\nContent-Length: 3\r\n\r\n");
-        connection.input.setPaused(true);
+        connection.setPaused(true);
         connection.receive("a", false);
         assertThat(connection.isReading()).isFalse();
         pass(6_000);
-        connection.input.setPaused(false);
+        connection.setPaused(false);
         connection.channel.runPendingTasks();
 
         connection.receive("b").receive("c" + put("old", "v")).respond();
@@ -199,8 +203,11 @@ class ConnectionInputTest {
     }
 
     @Test
-    void idleConnectionsDoNotStopAPipelineFromBeingRead() {
-        others.set(memory.limitBytes(MemoryPool.SMALL) / 3);
+    void aLongPipelineDoesNotStopAShortOneFromBeingRead() {
+        Connection neighbour = new Connection();
+        while (neighbour.isReading()) {
+            neighbour.receive(put("k", "v".repeat(60_000)));
+        }
 
         assertThat(new Connection().receive(put("k", "v").repeat(40)).isReading())
                 .isTrue();
@@ -209,8 +216,7 @@ class ConnectionInputTest {
     @Test
     void anUploadThatCannotBeHeldIsRefusedInsteadOfDisconnected() {
         Connection connection = new Connection().receive("PUT /k HTTP/1.1\r\nContent-Length: 60000\r\n\r\n");
-        connection.input.setPaused(true);
-        connection.input.onNoRoom(() -> connection.input.setPaused(false));
+        connection.input.setPaused(true, () -> connection.setPaused(false));
         others.set(memory.limitBytes(MemoryPool.SMALL));
 
         connection.receive("v".repeat(60_000)).channel.runPendingTasks();
@@ -247,7 +253,7 @@ class ConnectionInputTest {
         assertThat(open).isBetween(100L, 200L);
         assertThat(memory.usedBytes(MemoryPool.SMALL)).isBetween(open * 60_000, open * 61_000);
         assertThat(clients.get(0).isReading()).isTrue();
-        assertThat(clients.get(99).isReading()).isFalse();
+        assertThat(clients.get(145).isReading()).isFalse();
         try (MemoryHold request = memory.hold(MemoryPool.UPLOADS)) {
             assertThat(request.tryAdd(60_000)).isTrue();
         }

@@ -93,6 +93,19 @@ class PauseDetectorTest {
     }
 
     @Test
+    void aStallWhileARequestIsHeldCountsOnce() {
+        long firstReadNanos = clock.monotonicNanos();
+        run(200);
+        stall(1_000);
+        assertThat(pauses.deadline(firstReadNanos, 1_200, Limits.of(2_000)).remainingMillis())
+                .isBetween(790L, 800L);
+
+        clock.stepWall(500);
+        assertThat(pauses.deadline(firstReadNanos, 1_200, Limits.of(2_000)).remainingMillis())
+                .isBetween(290L, 300L);
+    }
+
+    @Test
     void aSuspendThatOnlyTheWallClockShowsEndsDeadlines() {
         Deadline before = pauses.deadline(Limits.of(2_000));
         clock.stepWall(60_000);

@@ -56,6 +56,7 @@ public final class ConnectionInput extends ChannelDuplexHandler {
     private Runnable onEnd = () -> {};
     private Runnable onNoRoom = () -> {};
     private long waitedNanos;
+    private long heldBytes;
     private int takenBytes;
     private int retainedBytes;
     private boolean isPaused;
@@ -89,15 +90,15 @@ public final class ConnectionInput extends ChannelDuplexHandler {
         return Objects.requireNonNull(context);
     }
 
-    /** Holds back all input, because its consumer waits for memory or for the client to read. */
-    public void setPaused(boolean paused) {
+    /**
+     * Holds back all input, because its consumer waits for memory or for the client to read.
+     *
+     * @param whenFull ends the pause if it can, because there is no memory for further input
+     */
+    public void setPaused(boolean paused, Runnable whenFull) {
         isPaused = paused;
+        onNoRoom = paused ? whenFull : () -> {};
         scheduleDelivery();
-    }
-
-    /** Sets the task that ends the current pause if its input cannot be held any longer. */
-    public void onNoRoom(Runnable task) {
-        onNoRoom = task;
     }
 
     /** Records whether the bytes delivered so far end within a request. */
@@ -171,6 +172,7 @@ public final class ConnectionInput extends ChannelDuplexHandler {
         // The overhead must not move a full read out of the pool for small requests.
         int countedBytes = Math.min(bytes.readableBytes() + CHUNK_OVERHEAD_BYTES, MemoryBudget.SMALL_BYTES);
         held.add(new Chunk(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(bytes)), arrivalNanos, memory));
+        heldBytes += bytes.readableBytes();
         reserveOrClose(memory, Math.max(countedBytes, bytes.readableBytes()));
         updateReading();
     }
@@ -181,9 +183,7 @@ public final class ConnectionInput extends ChannelDuplexHandler {
             return;
         }
         budget.countRefusal(ShedReason.MEMORY);
-        if (isPaused) {
-            onNoRoom.run();
-        }
+        onNoRoom.run();
         if (isDeliveryScheduled && !isBlocked()) {
             memory.add(bytes);
         } else {
@@ -235,6 +235,7 @@ public final class ConnectionInput extends ChannelDuplexHandler {
             Chunk chunk = held.element();
             deliver(chunk.bytes, clock.monotonicNanos() - chunk.arrivalNanos);
             if (!chunk.bytes.isReadable() && held.remove(chunk)) {
+                heldBytes -= chunk.bytes.capacity();
                 chunk.memory.release();
             }
         }
@@ -246,10 +247,15 @@ public final class ConnectionInput extends ChannelDuplexHandler {
         }
     }
 
+    /** A short pipeline is read even if others hold much, because each stop makes its next requests seem older. */
+    private boolean mayReadAhead() {
+        return !budget.isTight(MemoryPool.SMALL)
+                && (heldBytes < MemoryBudget.SMALL_BYTES
+                        || budget.usedBytes(MemoryPool.SMALL, SHARE) < budget.limitBytes(MemoryPool.SMALL) / 4);
+    }
+
     private void updateReading() {
-        boolean wanted = held.isEmpty()
-                || (!budget.isTight(MemoryPool.SMALL)
-                        && budget.usedBytes(MemoryPool.SMALL, SHARE) < budget.limitBytes(MemoryPool.SMALL) / 4);
+        boolean wanted = held.isEmpty() || mayReadAhead();
         if (wanted == isReading || hasEnded || !context().channel().isActive()) {
             return;
         }

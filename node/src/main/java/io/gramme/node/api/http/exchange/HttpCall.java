@@ -117,8 +117,7 @@ public record HttpCall(HttpServerRequest request, RequestGate.@Nullable Ports po
     public void setReading(boolean enabled, Runnable onNoRoom) {
         Channel channel = channel();
         if (channel != null) {
-            ConnectionInput.of(channel).onNoRoom(enabled ? () -> {} : onNoRoom);
-            ConnectionInput.of(channel).setPaused(!enabled);
+            ConnectionInput.of(channel).setPaused(!enabled, onNoRoom);
         }
     }
 

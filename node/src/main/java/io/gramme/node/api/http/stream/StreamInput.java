@@ -29,6 +29,7 @@ final class StreamInput {
     private final ObjIntConsumer<Problem> onRefused;
     private @Nullable MemoryHold memory;
     private final Progress progress;
+    private boolean isPaused;
 
     /** @param onRefused receives the problem and the id of a skipped frame */
     StreamInput(RequestGate.Ports ports, String caller, Runnable onWaitChanged, ObjIntConsumer<Problem> onRefused) {
@@ -70,13 +71,28 @@ final class StreamInput {
         hold.await(RequestGate.arrivingBytes(bytes), maxWaitMillis, ports.timers(), reserved -> {
             if (reserved) {
                 progress.restart();
-                hold.yieldIfStalled(ports.timers(), progress::isStalled, () -> refuse(Problem.stalledUpload()));
+                hold.yieldIfStalled(
+                        ports.timers(), () -> !isPaused && progress.isStalled(), () -> refuse(Problem.stalledUpload()));
             } else {
                 refuse(Problem.of(RequestFailure.memoryFull()));
             }
             onWaitChanged.run();
         });
         onWaitChanged.run();
+    }
+
+    /** Records whether the stream is not read because of its output. The current frame has not stalled meanwhile. */
+    void setPaused(boolean paused) {
+        if (isPaused && !paused) {
+            progress.restart();
+        }
+        isPaused = paused;
+    }
+
+    void refuseWaiting() {
+        if (isWaiting()) {
+            refuse(Problem.of(RequestFailure.memoryFull()));
+        }
     }
 
     private void refuse(Problem problem) {

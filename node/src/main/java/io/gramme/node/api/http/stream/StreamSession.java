@@ -96,7 +96,13 @@ public final class StreamSession {
         return in;
     }
 
+    /** Refuses a frame that waits for memory, because the connection cannot hold its bytes any longer. */
+    public void onNoRoom() {
+        in.refuseWaiting();
+    }
+
     private void updateReading() {
+        in.setPaused(paused);
         boolean wanted = !paused && !in.isWaiting();
         if (reading != wanted && !closed) {
             reading = wanted;

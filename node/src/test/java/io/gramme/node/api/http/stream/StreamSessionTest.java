@@ -374,6 +374,39 @@ class StreamSessionTest {
     }
 
     @Test
+    void aWaitingFrameIsRefusedIfItsConnectionCannotHoldMore() {
+        StreamFixture.Client client = connect();
+        fixture.memory.hold(MemoryPool.UPLOADS).add(fixture.memory.limitBytes(MemoryPool.UPLOADS));
+        receive(client, put(1, 1 << 20), 0, 100);
+
+        fixture.executor.execute(client.session::onNoRoom);
+        fixture.settle();
+
+        assertThat(client.responses()).containsExactly("1:503");
+        assertThat(client.isReading).isTrue();
+    }
+
+    @Test
+    void aFrameHasNotStalledWhileTheNodeDoesNotReadIt() {
+        StreamFixture.Client client = connect();
+        client.consumesOutput = false;
+        client.send(StreamFixture.get(9));
+        byte[] frame = put(1, 1 << 20);
+        receive(client, frame, 0, 100);
+        fixture.completeRead(0, foundValue(StreamSession.FULL_BYTES));
+        fixture.memory.hold(MemoryPool.UPLOADS).add(fixture.memory.limitBytes(MemoryPool.UPLOADS));
+        fixture.run(2 * Progress.CLIENT_STALL_MILLIS);
+        fixture.memory.hasRoom(MemoryPool.UPLOADS, 1 << 20);
+        fixture.settle();
+
+        client.consumeAll();
+        receive(client, frame, 100, frame.length);
+
+        assertThat(client.responses()).containsExactly("9:200");
+        assertThat(fixture.writtenKeys).hasSize(1);
+    }
+
+    @Test
     void pingsIdleClientsAndDisconnectsUnresponsiveOnes() {
         StreamFixture.Client responsive = connect();
         StreamFixture.Client unresponsive = connect();
