@@ -238,12 +238,16 @@ class RestoreIT {
     void aKeyThatCannotBeWrittenFailsTheRestoreWhichResumesAtTheSameTime() throws IOException {
         backup.commit(then, value("resume", "a", "old"), event("resume", "b", "{'metadata':{'a b':'c'},'text':''}"));
         String printed = "--at " + Instant.ofEpochMilli(then);
-        assertRefused("resume --latest --into resumed", "conflict: resumed/b", printed);
+        Result first = run("backup restore -y resume --latest --into resumed" + backup.options());
+        assertThat(first.code()).isOne();
+        assertThat(first.err()).contains("conflict: resumed/b", printed);
+        String token = first.err().replaceFirst("(?s).*? --resume (\\S+).*", "$1");
         backup.commit(then + 1_000, value("resume", "a", "newer"));
         put("resumed", "b", "written meanwhile");
 
         assertRefused("resume --latest --into resumed", "is not empty", "the command that it printed");
-        Result again = run("backup restore -y -o json resume --into resumed " + printed + backup.options());
+        Result again = run(
+                "backup restore -y -o json resume --into resumed " + printed + " --resume " + token + backup.options());
 
         assertThat(again.code()).isEqualTo(1);
         assertThat(counts(Json.read(again.out()))).isEqualTo("1 spared, 1 unchanged");
