@@ -8,6 +8,7 @@ import static io.gramme.chaos.system.storm.Mix.MEDIUM;
 import static io.gramme.chaos.system.storm.Mix.SMALL;
 import static io.gramme.chaos.system.storm.Request.text;
 import static io.gramme.chaos.system.storm.Route.JSON;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.gramme.chaos.system.storm.Mix.Group;
 import io.gramme.client.transport.RawAnswer;
@@ -15,6 +16,7 @@ import io.gramme.testkit.load.Responses;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,6 +42,9 @@ final class Workload {
     private static final String PATCH = "application/vnd.gramme.patch+json";
     private static final long FIRST_STAMP = 1_000_000_000;
     private static final Pattern STAMP = Pattern.compile("\"stamp\":(\\d+)");
+    /** The same in Base64, which a list of siblings has for a value that was not stored as JSON. */
+    private static final Pattern ENCODED_STAMP = Pattern.compile("eyJzdGFtcCI6[A-Za-z0-9+/]{16}");
+
     private static final Pattern STORED_ROW = Pattern.compile("\"key\":\"\\d+-(\\d+)\"[^{}]*\"status\":2");
     private static final String LONG_ROW = "{\"op\":\"put\",\"bucket\":\"b\",\"key\":\"12345\",\"value\":1},";
     private static final ByteBuffer LONG_ROWS = text(LONG_ROW.repeat(MAX_BATCH_VALUE_BYTES / LONG_ROW.length()));
@@ -271,7 +276,10 @@ final class Workload {
     }
 
     private static Set<Long> stampsIn(RawAnswer response) {
-        return STAMP.matcher(Responses.text(response))
+        String text = ENCODED_STAMP
+                .matcher(Responses.text(response))
+                .replaceAll(encoded -> new String(Base64.getDecoder().decode(encoded.group()), ISO_8859_1));
+        return STAMP.matcher(text)
                 .results()
                 .map(stamp -> Long.valueOf(stamp.group(1)))
                 .collect(Collectors.toSet());
