@@ -4,11 +4,8 @@ import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.admission.MemoryHold;
-import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
-import io.gramme.node.replication.coordinator.StrongResult;
-import io.gramme.node.store.causality.Sibling;
-import java.util.List;
+import io.gramme.node.replication.coordinator.ResultValues;
 import org.jspecify.annotations.Nullable;
 
 /** Bounds the values that the gets of one batch hold until its response. Confined to the connection's event loop. */
@@ -46,10 +43,7 @@ final class BatchMemory {
     @Nullable
     Problem keep(Object result) {
         wasRefused |= result instanceof RequestFailure failure && failure.isOverload();
-        long bytes = 0;
-        for (Sibling sibling : valuesOf(result)) {
-            bytes += sibling.content().value().length();
-        }
+        long bytes = ResultValues.bytesOf(result);
         boolean isLarge = bytes > MemoryBudget.SMALL_BYTES;
         if (bytes > MIB && resultBytes > MAX_RESULT_BYTES) {
             return TOO_LARGE;
@@ -64,13 +58,6 @@ final class BatchMemory {
 
     private Problem memoryFull() {
         return Problem.of(RequestFailure.readMemoryFull(memory));
-    }
-
-    private static List<Sibling> valuesOf(Object result) {
-        if (result instanceof ReadResult.Found found) {
-            return found.view().siblings();
-        }
-        return result instanceof StrongResult.Read read && read.value() != null ? List.of(read.value()) : List.of();
     }
 
     void release() {

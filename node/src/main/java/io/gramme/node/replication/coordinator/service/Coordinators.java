@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.service;
 
+import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.membership.ClusterViews;
@@ -12,6 +13,7 @@ import io.gramme.node.replication.coordinator.KeyRequest;
 import io.gramme.node.replication.coordinator.KeyWait;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
+import io.gramme.node.replication.coordinator.ResultValues;
 import io.gramme.node.replication.coordinator.list.OtherShards;
 import io.gramme.node.replication.coordinator.list.ScanPage;
 import io.gramme.node.replication.coordinator.range.RangeQuery;
@@ -56,7 +58,30 @@ public final class Coordinators implements Coordinator {
 
     @Override
     public <R> void execute(KeyRequest<R> request, Consumer<R> onResult) {
-        onShard(shardOf(request.key()), ShardCoordinator::execute, request, onResult);
+        int shard = shardOf(request.key());
+        ShardCoordinator owner = shards.get(shard);
+        if (shard == homeShard) {
+            owner.execute(request, onResult);
+        } else {
+            loops.get(shard)
+                    .execute(() -> owner.execute(request, result -> handOver(owner, request, result, onResult)));
+        }
+    }
+
+    /** Counts a result's values while they wait for the home loop, so that a busy loop stops further reads. */
+    private <R> void handOver(ShardCoordinator owner, KeyRequest<R> request, R result, Consumer<R> onResult) {
+        long bytes = ResultValues.bytesOf(result);
+        if (bytes <= MemoryBudget.TINY_BYTES) {
+            loops.get(homeShard).execute(() -> onResult.accept(result));
+            return;
+        }
+        MemoryHold memory =
+                owner.shard().holdResults(request.requestId(), request.key().bucket());
+        memory.add(bytes);
+        loops.get(homeShard).execute(() -> {
+            memory.release();
+            onResult.accept(result);
+        });
     }
 
     @Override
