@@ -9,6 +9,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Against a bucket that needs less than a fifth, all larger ones count as one. A ceiling on all pools together keeps several requests from overshooting at once.
  *
  * <p>Waits cannot form a cycle, even between nodes: a body waits before its request holds anything, a coordinator waits
- * for a record while it holds only a body, and replicas never wait.
+ * for a record while it holds only a body, and replicas never wait. Only bodies of unknown length wait for more of
+ * a pool that they hold already. If they all do, the largest is kept and the others are refused.
  */
 public final class MemoryBudget {
     /** A client's hold of up to this size counts in the pool for small requests, which takes no lock. */
@@ -319,6 +321,16 @@ public final class MemoryBudget {
     private synchronized MemoryHold.@Nullable Wait first(MemoryPool pool, @Nullable BucketShare share) {
         ArrayDeque<MemoryHold.Wait> queue = pool(pool).queues.get(share);
         return queue == null ? null : queue.peek();
+    }
+
+    /** Whether all holders of the pool, or of the waiter's share of it, wait for more, and another one holds as much. */
+    synchronized boolean isInDeadlock(MemoryHold.Wait wait) {
+        Pool state = pool(wait.queue);
+        List<MemoryHold.Wait> all =
+                state.queues.values().stream().flatMap(ArrayDeque::stream).toList();
+        List<MemoryHold.Wait> ownBucket = List.copyOf(state.queues.getOrDefault(wait.bucket, new ArrayDeque<>()));
+        return wait.isInDeadlockWith(all, state.usedBytes.get())
+                || (wait.bucket != null && wait.isInDeadlockWith(ownBucket, state.bytesByBucket.held(wait.bucket)));
     }
 
     /** Returns {@code false} if too many are waiting. */

@@ -4,6 +4,7 @@ import io.gramme.node.base.admission.MemoryBudget.Claim;
 import io.gramme.node.base.metrics.AdmissionMetrics.ShedReason;
 import io.gramme.node.base.metrics.MemoryPool;
 import io.gramme.node.base.runtime.Timers;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -129,6 +130,7 @@ public final class MemoryHold implements AutoCloseable {
         final MemoryPool queue;
         final @Nullable BucketShare bucket = share;
         private final MemoryBudget owner;
+        private final long bytesInPool;
         private final long bytes;
         private final long untilMillis;
         private final Timers timers;
@@ -138,6 +140,7 @@ public final class MemoryHold implements AutoCloseable {
         Wait(MemoryBudget owner, long bytes, long untilMillis, Timers timers, Consumer<Boolean> onEnd) {
             this.owner = owner;
             this.queue = poolFor(heldBytes + bytes);
+            this.bytesInPool = isAdmittedFor(bytes) ? heldBytes : 0;
             this.bytes = bytes;
             this.untilMillis = untilMillis;
             this.timers = timers;
@@ -172,11 +175,16 @@ public final class MemoryHold implements AutoCloseable {
         private void onTimer() {
             retry();
             long remainingMillis = untilMillis - owner.nowMillis();
-            if (equals(wait) && remainingMillis <= 0) {
+            if (equals(wait) && (remainingMillis <= 0 || (bytesInPool > 0 && owner.isInDeadlock(this)))) {
                 end(false);
             } else if (equals(wait)) {
                 timers.schedule(Math.min(RETRY_MILLIS, remainingMillis), this::onTimer);
             }
+        }
+
+        boolean isInDeadlockWith(List<Wait> waits, long usedBytes) {
+            return waits.stream().mapToLong(other -> other.bytesInPool).sum() >= usedBytes
+                    && waits.stream().anyMatch(other -> !other.equals(this) && other.bytesInPool >= bytesInPool);
         }
 
         private void end(boolean reserved) {

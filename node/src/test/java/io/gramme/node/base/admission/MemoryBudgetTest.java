@@ -157,6 +157,26 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void ofHoldsThatWaitForEachOtherTheLargestContinues() {
+        MemoryHold larger = upload("bulk", LIMIT / 3);
+        MemoryHold smaller = upload("bulk", LIMIT / 4);
+        MemoryHold active = upload("bulk", LIMIT / 10);
+        events.clear();
+        larger.await(LIMIT, 60_000, timers, reserved -> events.add("larger " + reserved));
+        smaller.await(LIMIT, 60_000, timers, reserved -> {
+            events.add("smaller " + reserved);
+            smaller.release();
+        });
+        run(5_000);
+        assertThat(events).isEmpty();
+
+        active.release();
+        run(200);
+
+        assertThat(events).containsExactly("smaller false", "larger true");
+    }
+
+    @Test
     void aShareIncludesTheRequestThatAsks() {
         upload("bulk", LIMIT / 2);
         upload("bulk", LIMIT / 2);
