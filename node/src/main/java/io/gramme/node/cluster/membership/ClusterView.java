@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.membership;
 
+import io.gramme.ring.Addresses;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
@@ -70,9 +71,20 @@ public final class ClusterView {
      *     the last second without a later success. Reacts quickly, and is used only to order candidates
      * @param conditions the conditions that the member last reported, for display; empty if it is healthy or gone
      * @param problems the problems that this node has detected with the member, for display
+     * @param addresses those that the member last reported, or {@code null} if it has not been seen
      */
-    public record PeerView(Liveness liveness, boolean reachable, Set<Condition> conditions, Set<PeerProblem> problems) {
+    public record PeerView(
+            Liveness liveness,
+            boolean reachable,
+            Set<Condition> conditions,
+            Set<PeerProblem> problems,
+            @Nullable Addresses addresses) {
         public static final PeerView UNKNOWN = new PeerView(Liveness.UNKNOWN, true);
+
+        /** Creates the view of a member that is at its addresses in the ring. */
+        public PeerView(Liveness liveness, boolean reachable, Set<Condition> conditions, Set<PeerProblem> problems) {
+            this(liveness, reachable, conditions, problems, null);
+        }
 
         /** Creates the view of a member without conditions or problems. */
         public PeerView(Liveness liveness, boolean reachable) {
@@ -153,6 +165,15 @@ public final class ClusterView {
     public PeerView peer(int nodeIndex) {
         PeerView view = nodeIndex < peers.length ? peers[nodeIndex] : null;
         return view == null ? PeerView.UNKNOWN : view;
+    }
+
+    /**
+     * Returns the addresses at which a member runs. The ring adopts new ones only after some seconds, and until then
+     * that of a restored copy has the addresses of the original cluster.
+     */
+    public Addresses addresses(Member member) {
+        Addresses reported = peer(member.index()).addresses();
+        return reported == null ? member.addresses() : reported;
     }
 
     /** Whether this node is a ring member with {@link Condition#SHARD_STUCK}. */

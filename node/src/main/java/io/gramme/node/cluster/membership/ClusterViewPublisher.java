@@ -6,6 +6,7 @@ import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterView.PeerView;
+import io.gramme.ring.Addresses;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
@@ -246,7 +247,10 @@ public final class ClusterViewPublisher {
             Set<Condition> reported = gone ? Set.of() : conditions(member.id());
             detector.onLiveness(member.id(), state, nowMillis());
             Set<PeerProblem> problems = gone || connectivity == null ? Set.of() : connectivity.problemsOf(member.id());
-            peers.put(member.index(), new PeerView(state, reachable, reported, problems));
+            Addresses addresses = members.apply(member.id())
+                    .map(seen -> GossipConversions.addresses(seen.meta()))
+                    .orElse(null);
+            peers.put(member.index(), new PeerView(state, reachable, reported, problems, addresses));
         }
         return peers;
     }

@@ -2,8 +2,10 @@ package io.gramme.node.cluster.membership;
 
 import static io.gramme.node.app.RingChangeFixture.PORTS;
 import static io.gramme.node.app.RingChangeFixture.awaitServing;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.api.http.data.RingRoutes;
 import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.app.SimCluster;
 import io.gramme.node.app.SimCluster.Process;
@@ -13,6 +15,7 @@ import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.buckets.BucketEditor;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.ring.Ring;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,6 +57,32 @@ class IdentitySimTest {
                         .peer(restarted.node.views(0).current().selfIndex())
                         .reachable())
                 .isTrue();
+    }
+
+    /** In a restored copy, the former address belongs to the original cluster. */
+    @Test
+    void clientsReceiveANewAddressBeforeTheRingAdoptsIt() throws Exception {
+        SimCluster cluster = new SimCluster(31);
+        List<Process> nodes = startThreeNodes(cluster);
+        Process moved = nodes.get(2);
+        moved.kill();
+        cluster.runUntil("seen dead", () -> liveness(nodes.get(0), moved) == Liveness.DEAD);
+        moved.spec.address = SimCluster.address(7972);
+        Process restarted = cluster.start(moved.spec);
+        cluster.runUntil("seen alive", () -> liveness(nodes.get(0), moved) == Liveness.ALIVE);
+
+        for (Process process : List.of(nodes.get(0), restarted)) {
+            ClusterView view = process.node.views(0).current();
+            Ring ring = requireNonNull(view.ring());
+            String former = ring.members()
+                    .byId(restarted.node.identity().current().node())
+                    .orElseThrow()
+                    .addresses()
+                    .data();
+            assertThat(RingRoutes.document(view, ring, region -> null, "http").toString())
+                    .contains(":7970")
+                    .doesNotContain(former);
+        }
     }
 
     @Test

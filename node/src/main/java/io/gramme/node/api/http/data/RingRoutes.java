@@ -82,6 +82,7 @@ public final class RingRoutes {
         int hash = 1 + ring.region().id();
         for (Member member : ring.members().all()) {
             hash = 31 * hash + state(view, member).hashCode();
+            hash = 31 * hash + view.addresses(member).data().hashCode();
         }
         for (Region other : ring.regions().remoteRegions()) {
             hash = 31 * hash + lagSeconds(lagSource, other).hashCode();
@@ -124,7 +125,7 @@ public final class RingRoutes {
         json.put("region", ring.region().name());
         ArrayNode regions = json.putArray("regions");
         for (Region region : ring.regions().all()) {
-            ObjectNode entry = regionJson(ring, region, scheme);
+            ObjectNode entry = regionJson(view, ring, region, scheme);
             lagSeconds(lagSource, region).ifPresent(seconds -> entry.put("lagSeconds", seconds));
             regions.add(entry);
         }
@@ -136,7 +137,7 @@ public final class RingRoutes {
         return json;
     }
 
-    private static ObjectNode regionJson(Ring ring, Region region, String scheme) {
+    private static ObjectNode regionJson(ClusterView view, Ring ring, Region region, String scheme) {
         int moving = 0;
         for (int p = 0; p < ring.shape().partitions().count(); p++) {
             moving += region.target(p).isEmpty() ? 0 : 1;
@@ -150,7 +151,7 @@ public final class RingRoutes {
                 .put("moving", moving);
         ArrayNode endpoints = json.putArray("endpoints");
         for (Member member : ring.members().inRegion(region.id())) {
-            endpoints.add(scheme + "://" + member.addresses().data());
+            endpoints.add(scheme + "://" + view.addresses(member).data());
         }
         return json;
     }
@@ -180,8 +181,8 @@ public final class RingRoutes {
             }
         }
         json.put("weight", member.weight());
-        json.put("data", member.addresses().data());
-        json.put("admin", member.addresses().admin());
+        json.put("data", view.addresses(member).data());
+        json.put("admin", view.addresses(member).admin());
         json.put("peer", member.addresses().peer());
         json.put("state", state(view, member));
         if (!member.isActive()) {
