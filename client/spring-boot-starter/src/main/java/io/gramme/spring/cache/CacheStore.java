@@ -130,7 +130,9 @@ interface CacheStore {
                 return new Stored();
             }
             Throwable cause = unwrap(failure);
-            if (cause instanceof ConflictException conflict) {
+            // The SDK also reports refusals that are newer than it as conflicts.
+            if (cause instanceof ConflictException conflict
+                    && conflict.failure().type().equals("conflict")) {
                 Context current = conflict.failure().context();
                 return new Contended(current == null ? Context.none() : current);
             }

@@ -45,16 +45,30 @@ final class CacheWriter {
     }
 
     /**
-     * Replaces the value of a key, or removes it if {@code value} is {@code null}.
+     * Replaces the value of a key, or removes it if {@code value} is {@code null}. If a put fails for any reason, the
+     * previous value is outdated, so it is removed too.
      *
      * @return whether the key had a value
      */
     CompletableFuture<Boolean> write(String key, @Nullable Encoded value) {
-        return store.readAsync(key)
+        CompletableFuture<Boolean> written = store.readAsync(key)
                 .thenCompose(siblings -> (value == null
                                 ? remove(key, siblings)
                                 : replace(key, value, siblings.context(), MAX_ATTEMPTS))
                         .thenApply(done -> !siblings.isEmpty()));
+        return value == null
+                ? written
+                : written.exceptionallyCompose(failure -> discardOutdated(key).thenCompose(done -> written));
+    }
+
+    private CompletableFuture<Boolean> discardOutdated(String key) {
+        return write(key, null).exceptionally(failure -> {
+            LOG.warn(
+                    "the cache {} may return an outdated value, because it can neither replace nor evict it: {}",
+                    cacheName,
+                    CacheStore.unwrap(failure).getMessage());
+            return false;
+        });
     }
 
     private CompletableFuture<?> replace(String key, Encoded value, Context context, int attemptsLeft) {
@@ -64,10 +78,7 @@ final class CacheWriter {
                         .thenAccept(done -> {});
             }
             if (result instanceof CacheStore.TooLarge rejection) {
-                // The previous value is outdated, so it must not stay in the cache.
-                return write(key, null).thenAccept(done -> {
-                    throw tooLarge(value, rejection);
-                });
+                throw tooLarge(value, rejection);
             }
             // A put that is still contended has been overwritten by the concurrent puts, which is not an error.
             return completedFuture(null);

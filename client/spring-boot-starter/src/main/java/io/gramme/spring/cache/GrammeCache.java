@@ -277,7 +277,14 @@ public final class GrammeCache extends AbstractValueAdaptingCache {
 
     @Override
     public void put(Object key, @Nullable Object value) {
-        write(CacheKeys.storedKey(key), encode(value));
+        String storedKey = CacheKeys.storedKey(key);
+        Encoded encoded = null;
+        try {
+            encoded = encode(value);
+        } finally {
+            // A value that cannot be encoded still makes the previous one outdated, which is then evicted.
+            write(storedKey, encoded);
+        }
         counts.onPut();
     }
 

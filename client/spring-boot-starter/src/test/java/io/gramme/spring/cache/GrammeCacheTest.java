@@ -165,6 +165,19 @@ class GrammeCacheTest {
     }
 
     @Test
+    void aPutThatFailsForAnyReasonEvictsTheOutdatedValue() {
+        List<String> keys = List.of("blocking", "background", "unserializable");
+        keys.forEach(key -> cache.put(key, 1));
+        store.failWrites = true;
+
+        assertThatThrownBy(() -> cache.put("blocking", 2)).hasMessageContaining("unavailable");
+        prices.put("background", 2);
+        assertThatThrownBy(() -> cache.put("unserializable", new Object())).isInstanceOf(RuntimeException.class);
+
+        assertThat(keys.stream().map(this::stored)).containsOnlyNulls();
+    }
+
+    @Test
     void aFailedClearIsReportedAndDoesNotBlockPuts() {
         store.failWrites = true;
         assertThatThrownBy(cache::clear).hasMessageContaining("unavailable");
