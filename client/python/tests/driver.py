@@ -85,6 +85,7 @@ async def open_client(c):
     timeouts = {"timeout": c.seconds("timeoutMillis"), "attempt_timeout": c.seconds("attemptTimeoutMillis")}
     kind = gramme.AsyncClient if ASYNCIO else gramme.Client
     options = {"ca": c.ca, "behind_proxy": "--behind-proxy" in sys.argv, "hedging": bool(c.hedging), **timeouts}
+    options["zone"] = c.zone
     if c.tokenFile:
         with environment, mock.patch.dict(os.environ, GRAMME_TOKEN="", GRAMME_TOKEN_FILE=c.tokenFile):
             clients[c.client] = kind.from_env(c.endpoints, **options)

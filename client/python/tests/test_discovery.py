@@ -1,15 +1,17 @@
 """Members and addresses that the client discovers, on stand-ins for nodes."""
 
 import asyncio
+import os
 import socket
 import threading
 import time
+import warnings
 
 import pytest
 from conftest import FakeNode
 
 import gramme
-from gramme import _endpoints
+from gramme import _discovery
 
 both_modes = pytest.mark.parametrize("kind", [gramme.Client, gramme.AsyncClient])
 
@@ -20,7 +22,7 @@ class Member(FakeNode):
     def __init__(self, ring, cluster, zone, host, port):
         super().__init__(host, port)
         self.ring, self.cluster, self.zone, self.is_down = ring, cluster, zone, False
-        self.respond = self._respond
+        self.respond, self.listed = self._respond, self.address
 
     def _respond(self, request):
         epoch = str(hash(tuple(self.ring)))
@@ -29,17 +31,20 @@ class Member(FakeNode):
             return None
         if expected not in (None, self.cluster):
             return 421, headers, {"type": "wrong-cluster", "outcome": "none", "retryable": True}
+        if request.target.startswith("/v1/changes"):
+            return 200, headers, {"type": "cursor", "cursor": self.address, "caughtUp": True, "behindMillis": 0}
         if request.target != "/v1/ring":
             return 200, headers, self.address
         if request.method == "GET" or expected:
             headers["Gramme-Cluster"] = self.cluster
-        return 200, headers, {"epoch": epoch, "members": [{"data": m.address, "zone": m.zone} for m in self.ring]}
+        return 200, headers, {"epoch": epoch, "members": [{"data": m.listed, "zone": m.zone} for m in self.ring]}
 
 
 @pytest.fixture
 def start(monkeypatch):
     """Starts a member of one ring."""
-    monkeypatch.setattr(_endpoints, "_MIN_INTERVAL_SECONDS", 0)
+    monkeypatch.setattr(_discovery, "_MIN_INTERVAL_SECONDS", 0)
+    monkeypatch.setattr(_discovery, "_MAX_INTERVAL_SECONDS", 0.05)
     ring, started = [], []
 
     def start(cluster="ours", zone="a", host="127.0.0.1", port=0):
@@ -82,7 +87,14 @@ def until(condition):
 
 
 def knows(db, member):
-    return any(each.url.endswith(member.address) for each in db._core.endpoints)
+    return f"http://{member.listed}" in db._core.directory.reserves
+
+
+def succeeds(call):
+    try:
+        return call()
+    except gramme.TransportError:
+        return False
 
 
 @both_modes
@@ -121,8 +133,12 @@ def test_address_of_another_cluster_gets_no_token(start, kind):
     seed, stranger, member = start(), start("theirs"), start()
 
     def scenario(db, get):
-        until(lambda: get() and knows(db, member) and stranger.requests)
-        seed.is_down = True
+        until(lambda: get() and knows(db, member))
+        seed.is_down = member.is_down = True
+        with pytest.raises(gramme.TransportError):
+            get()
+        member.is_down = False
+        until(lambda: succeeds(get))
         assert {get() for _ in range(6)} == {member.address}
 
     run(kind, seed.address, scenario)
@@ -134,8 +150,8 @@ def test_discovery_can_be_turned_off(start, options):
     seed, _ = start(), start()
 
     def scenario(db, get):
-        until(lambda: get() and db._core.directory._epoch)
-        assert not db._core.directory._reserves
+        until(lambda: get() and db._core.directory.identity)
+        assert not db._core.directory.reserves
 
     run(gramme.Client, seed.address, scenario, **options)
 
@@ -152,9 +168,7 @@ def test_each_address_of_a_name_is_an_endpoint(start, kind, monkeypatch):
     monkeypatch.setattr(socket, "getaddrinfo", two_addresses)
     # This socket accepts connections, and never responds.
     with socket.create_server(("127.0.0.1", port)):
-        run(
-            kind, f"nodes.test:{port}", lambda db, get: until(lambda: get() and knows(db, healthy)), attempt_timeout=0.3
-        )
+        run(kind, f"nodes.test:{port}", lambda db, get: get(), attempt_timeout=0.3)
     assert {each.headers["Host"] for each in healthy.requests} == {f"nodes.test:{port}"}
 
 
@@ -162,7 +176,7 @@ def test_members_of_the_clients_zone_get_all_calls_while_they_work(start):
     seed, near, far = start(), start(zone="b"), start(zone="c")
 
     def scenario(db, get):
-        until(lambda: get() and knows(db, near))
+        until(lambda: get() == near.address)
         assert {get() for _ in range(6)} == {near.address}
         near.is_down = True
         assert {get() for _ in range(6)} <= {seed.address, far.address}
@@ -189,3 +203,146 @@ def test_discovery_outlives_the_event_loop_of_a_call(start, caplog):
     until(lambda: knows(db, member))
     asyncio.run(db.close())
     assert "no member is in the zone A" in caplog.text
+
+
+def test_endpoint_under_another_name_is_a_member(start):
+    seed, near = start(), start(zone="b")
+    run(gramme.Client, f"localhost:{seed.server_port}", lambda _, get: until(lambda: get() == near.address), zone="b")
+
+
+@pytest.mark.parametrize(("is_own_node", "knows_others"), [(False, False), (True, True)])
+def test_nothing_leaves_the_machine_in_plain_text_around_a_tunnel(start, monkeypatch, is_own_node, knows_others):
+    """The client probes neither of these addresses, because its endpoint works."""
+    endpoint, other = start(), start()
+    endpoint.listed, other.listed = f"192.0.2.1:{endpoint.server_port}", "192.0.2.2:7070"
+    monkeypatch.setattr(_discovery, "_is_own", lambda address: is_own_node and address == "192.0.2.1")
+    with endpoint.client() as db:
+        db.bucket("b").get("k")
+        assert knows(db, other) == knows_others
+
+
+@both_modes
+def test_absent_key_ends_the_failure_of_an_endpoint(start, kind):
+    seed, member = start(), start()
+
+    def scenario(db, get):
+        get()
+        seed.is_down = True
+        assert get() == member.address
+        seed.respond = lambda _: (404, {}, {"type": "key-not-found"})
+        until(lambda: get() is None)
+        assert {get() for _ in range(6)} == {None}
+
+    run(kind, seed.address, scenario)
+
+
+@both_modes
+def test_discovery_needs_no_thread(start, kind, monkeypatch):
+    seed, member = start(), start()
+    start_thread, caller = threading.Thread.start, threading.current_thread()
+
+    def refuse(thread):
+        if threading.current_thread() is caller:
+            raise RuntimeError("can't start new thread")
+        start_thread(thread)
+
+    async def main():
+        db = seed.client(kind)
+        for is_down, server in ((False, seed), (True, member)):
+            seed.is_down = is_down
+            entry = db.bucket("b").get("k")
+            assert (await entry if kind is gramme.AsyncClient else entry).value == server.address
+        if closing := db.close():
+            await closing
+
+    monkeypatch.setattr(threading.Thread, "start", refuse)
+    asyncio.run(main())
+
+
+def test_call_succeeds_if_the_probe_of_a_stalled_endpoint_gets_no_thread(start, monkeypatch):
+    stalled, healthy = start(), start()
+    with gramme.Client([stalled.address, healthy.address], timeout=45, attempt_timeout=45) as db:
+        db._core.endpoints[0].is_stalled = True
+        monkeypatch.setattr("gramme._urllib3.threading", NoThreads())
+        until(lambda: db.bucket("b").get("k").value == stalled.address)
+
+
+class NoThreads:
+    """The module `threading` of a process that is at its limit."""
+
+    def __getattr__(self, name):
+        if name == "Thread":
+            raise RuntimeError("can't start new thread")
+        return getattr(threading, name)
+
+
+def test_fork_waits_for_the_probe_of_a_stalled_endpoint(start):
+    stalled, healthy = start(), start()
+    is_forking = threading.Event()
+    # The hooks that were registered last run first.
+    os.register_at_fork(before=is_forking.set)
+    stalled.respond = lambda _: is_forking.wait(45) and (200, {}, {})
+    with gramme.Client([stalled.address, healthy.address], timeout=45, attempt_timeout=45) as db:
+        endpoint = db._core.endpoints[0]
+        endpoint.is_stalled = True
+        until(lambda: db.bucket("b").get("k") and stalled.requests)
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore", DeprecationWarning)
+            child = os.fork()
+        if not child:
+            os._exit(endpoint.is_stalled)
+        assert os.waitpid(child, 0)[1] == 0
+
+
+def test_feed_follows_the_replacement_of_its_only_node(start):
+    old = start()
+    with old.client() as db:
+        pages = db.bucket("b").changes()
+        assert next(pages).cursor == old.address
+        # This node has left the ring, and serves nothing else.
+        new, respond = start(), old.respond
+        old.ring.remove(old)
+        left = 503, {"Gramme-Ring-Epoch": "next"}, {"type": "region-not-serving", "outcome": "none", "retryable": True}
+        old.respond = lambda request: respond(request) if request.target == "/v1/ring" else left
+        assert next(pages).cursor == new.address
+
+
+def test_open_feed_learns_of_new_members(start, monkeypatch):
+    monkeypatch.setattr(_discovery, "_MAX_INTERVAL_SECONDS", 0)
+    old = start()
+    with old.client() as db:
+        pages = db.bucket("b").changes()
+        until(lambda: next(pages) and db._core.directory.identity)
+        new, respond = start(), old.respond
+        old.respond = lambda request: respond(request) if request.target == "/v1/ring" else None
+        assert next(pages).cursor == new.address
+
+
+def test_watch_learns_of_new_members_after_the_timeout_of_a_call(start, monkeypatch):
+    old = start()
+    with old.client() as db:
+        entries = db.bucket("b").watch("k")
+        next(entries)
+        new, respond = start(), old.respond
+
+        def end_long_poll(request):
+            monkeypatch.setattr(_discovery, "monotonic", lambda: time.monotonic() + 46)
+            status, headers, body = respond(request)
+            return status, {**headers, "ETag": '"2"'}, body
+
+        old.respond = end_long_poll
+        next(entries)
+        assert knows(db, new)
+
+
+def test_overloaded_member_of_the_zone_loses_its_preference(start):
+    seed, near = start(), start(zone="b")
+
+    def scenario(db, get):
+        until(lambda: get() == near.address)
+        near.respond = lambda _: (503, {}, {"type": "overloaded", "outcome": "none", "retryable": True})
+        near.requests.clear()
+        assert {get() for _ in range(60)} == {seed.address}
+        assert sum("/kv/" in each.target for each in near.requests) < 20
+
+    run(gramme.Client, seed.address, scenario, zone="b")

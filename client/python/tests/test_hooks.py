@@ -38,6 +38,27 @@ def test_failed_batch_is_one_call(node):
     assert [(each.operation, each.attempts, each.error.type) for each in calls] == [("POST batch", 2, "transport")]
 
 
+def test_failure_within_a_successful_response_is_reported(node):
+    problem = {"type": "forbidden", "status": 403, "outcome": "none"}
+    bodies = {"POST": {"results": [{"status": 403, "problem": problem}]}, "GET": {"type": "error", "problem": problem}}
+    node.respond = lambda request: (200, {}, bodies[request.method])
+    provider, exporter, calls = TracerProvider(), InMemorySpanExporter(), []
+    provider.add_span_processor(SimpleSpanProcessor(exporter))
+    with node.client(on_call=calls.append, tracer=provider.get_tracer("test")) as db:
+        batch = db.batch()
+        batch.get(db.bucket("b"), "k")
+        batch.send(raise_on_error=False)
+        with pytest.raises(gramme.GrammeError):
+            next(db.bucket("b").changes())
+
+    failures = [(each.operation, each.error.type) for each in calls if each.error]
+    assert failures == [("POST batch", "forbidden"), ("GET changes", "forbidden")]
+    assert [each.name for each in exporter.get_finished_spans() if not each.status.is_ok] == [
+        "POST batch",
+        "GET changes b",
+    ]
+
+
 def test_exception_of_a_hook_does_not_fail_the_call(node, caplog):
     with node.client(on_call=lambda _: 1 / 0) as db:
         db.bucket("b").put("k", 1)

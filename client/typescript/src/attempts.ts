@@ -84,6 +84,8 @@ export class Attempts {
   #failures = 0;
   #hedges = 0;
   #failsOver = false;
+  #sentAt = -Infinity;
+  #isHedged = false;
   /** Until then, a node may still start the last attempt. */
   #mayStartUntil = 0;
   /** The start time of the last attempt, if its endpoint accepts one on any change. */
@@ -121,7 +123,6 @@ export class Attempts {
     cluster.checkActive(this.#signal);
     const time = now();
     cluster.probeStalledEndpoints(time);
-    cluster.discovery?.onAttempt(time);
     const endpoint = cluster.endpoints.choose(this.#tried, time);
     this.#tried.push(endpoint);
     const send = (traceparent?: string) =>
@@ -133,6 +134,7 @@ export class Attempts {
     const cluster = this.#cluster;
     const hedges = this.#hedges;
     this.#failsOver = false;
+    this.#sentAt = time;
     const remainingMs = Math.max(1, Math.ceil(this.#deadline - time));
     const limitMs = Math.min(Math.ceil(this.#limitMs), MAX_ATTEMPT_MS, remainingMs);
     const latency = cluster.hedging?.latencyOf(call);
@@ -151,8 +153,8 @@ export class Attempts {
         forgetSignal();
         forgetClose();
         const reply = result();
+        this.#isHedged = this.#hedges > hedges;
         if (reply instanceof GrammeError) {
-          this.#onFailure(endpoint, reply, this.#hedges > hedges);
           reject(reply);
         } else {
           resolve(reply);
@@ -178,21 +180,15 @@ export class Attempts {
           }),
         (cause: unknown) =>
           end(() => {
-            this.#failsOver = !exchange.maybeSent;
-            cluster.discovery?.onFailure(endpoint, !exchange.maybeSent);
+            this.#failsOver = !exchange.maybeSent || (endpoint.isProxy && endpoint.state === "bypassed");
+            endpoint.onForeignResult(false);
+            if (!exchange.maybeSent) {
+              cluster.endpoints.onGone(endpoint);
+            }
             return transportError(endpoint, describe(cause), abandon(exchange), cause);
           }),
       );
     });
-  }
-
-  #onFailure(endpoint: Endpoint, error: GrammeError, isHedged: boolean): void {
-    if (endpoint.isFailing && error.retryable) {
-      if (!isHedged) {
-        this.#cluster.reportFailover(endpoint, error.message);
-      }
-      this.#cluster.discovery?.onFailure(endpoint, error.type === "wrong-cluster");
-    }
   }
 
   /** Returns the start time of a change on the node's clock, given the time at which this client gives up on it. */
@@ -284,6 +280,7 @@ export class Attempts {
   }
 
   #stallError(endpoint: Endpoint, exchange: Exchange, elapsedMs: number): GrammeError {
+    endpoint.onForeignResult(false);
     const failure = {type: "transport", outcome: abandon(exchange), retryable: true, node: endpoint.name};
     return new GrammeError(`${endpoint.name}: no response within ${elapsedMs} ms`, failure);
   }
@@ -311,6 +308,7 @@ export class Attempts {
     const requestId = headers["gramme-request-id"];
     if (requestId === undefined) {
       exchange.abort();
+      endpoint.onForeignResult(true);
       const outcome = status >= 300 && status < 500 ? "none" : "unknown";
       return transportError(endpoint, `the response with status ${status} is not from a Gramme node`, outcome);
     }
@@ -322,11 +320,15 @@ export class Attempts {
     }
     this.since = headers["gramme-since"];
     this.#cluster.onSince(this.since);
-    this.#cluster.discovery?.onResponse(endpoint, response);
+    if (status !== 421) {
+      this.#cluster.discovery?.refresh(endpoint, headers["gramme-ring-epoch"]);
+    }
     endpoint.readClock(headers);
     const reply = {status, headers, body, chunks, endpoint, abort: () => exchange.abort()};
     if (status < 400 || call.method === "HEAD") {
-      endpoint.onResponded();
+      if (!call.isBatch) {
+        this.onResult(endpoint, undefined);
+      }
       return reply;
     }
     const problem = problemIn(body);
@@ -338,11 +340,7 @@ export class Attempts {
       Object.assign(problem, {outcome: "none"});
     }
     this.#failsOver = NOT_SERVING.has(type);
-    if (this.#failsOver) {
-      endpoint.onFailed();
-    } else {
-      endpoint.onResponded();
-    }
+    this.onResult(endpoint, {type, status});
     if (type === "attempt-expired" && !this.onExpired()) {
       // The retry stands for the hedge that was about to be sent.
       this.#beginHedge();
@@ -357,6 +355,35 @@ export class Attempts {
     return problemError(problem, {status, node, requestId, retryAfterMs});
   }
 
+  /** Records whether the last attempt's node has served it. One that responds but cannot serve loses its turn. */
+  onResult(endpoint: Endpoint, failure: {type: string; status?: number | undefined} | undefined): void {
+    const {endpoints} = this.#cluster;
+    endpoint.onNodeResult(failure?.type);
+    // An overloaded node keeps its share of the calls, but not the whole zone's.
+    const keepsTurn = failure?.type === "overloaded" && !(endpoints.zone && endpoint.zone === endpoints.zone);
+    if (keepsTurn || ![421, 503, 504].includes(failure?.status ?? 200)) {
+      endpoint.onResponded();
+      return;
+    }
+    endpoint.onFailed(this.#sentAt);
+    if (endpoint.state === "foreign") {
+      endpoints.onGone(endpoint);
+    }
+  }
+
+  /** Reports a failure within a successful response as the call's error. */
+  report(error: unknown): void {
+    this.#observer?.onError(error);
+  }
+
+  /** Looks for another endpoint after a failure. Each step of that leaves half of the time to the call. */
+  async #failOver(failed: Endpoint, error: GrammeError): Promise<void> {
+    const cluster = this.#cluster;
+    const stepMs = () => Math.min(cluster.attemptTimeoutMs, this.remainingMs / 2);
+    await cluster.discovery?.findAlternative(this.#tried, () => ({deadline: now() + stepMs(), signal: this.#signal}));
+    cluster.reportFailover(failed, error.message);
+  }
+
   /** Pauses and returns true if the call may make another attempt after this error. */
   async retries(error: GrammeError, isChange: boolean): Promise<boolean> {
     const cluster = this.#cluster;
@@ -368,6 +395,10 @@ export class Attempts {
     }
     if (error.status === 504) {
       this.#limitMs *= 2;
+    }
+    const failed = this.#tried.at(-1);
+    if (failed?.isFailing && !this.#isHedged) {
+      await this.#failOver(failed, error);
     }
     const fenceMs = error.outcome === "none" ? 0 : Math.ceil(this.#mayStartUntil - now());
     const pauseMs = Math.max(isOverloaded ? this.#overloadPauseMs(error) : this.#pauseMs(error), fenceMs);

@@ -89,7 +89,10 @@ function split(slots: Slot[]): Slot[][] {
 
 async function sendPart(cluster: Cluster, part: Slot[], options: CallOptions): Promise<void> {
   const attempts = new Attempts(cluster, options);
-  return attempts.observe({method: "POST", target: "/v1/batch"}, () => complete(cluster, attempts, part, options));
+  return attempts.observe({method: "POST", target: "/v1/batch"}, async () => {
+    await complete(cluster, attempts, part, options);
+    attempts.report(part.map(({result}) => result).find((result) => result?.status === "rejected")?.reason);
+  });
 }
 
 async function complete(cluster: Cluster, attempts: Attempts, part: Slot[], options: CallOptions): Promise<void> {
@@ -123,7 +126,7 @@ async function attempt(cluster: Cluster, attempts: Attempts, slots: Slot[], sign
   if (hasRepeat) {
     call.headers["gramme-repeat"] = "true";
   }
-  const reply = await attempts.send(call);
+  const reply = await attempts.send({...call, isBatch: true});
   const {results} = jsonOf(reply) as {results?: WireResult[]};
   if (results?.length !== slots.length) {
     throw withOutcome(localError("undecodable", `${reply.endpoint.name} omitted results of a batch`), "unknown");
@@ -131,6 +134,9 @@ async function attempt(cluster: Cluster, attempts: Attempts, slots: Slot[], sign
   if (results.some(({status}) => status === EXPIRED)) {
     attempts.onExpired();
   }
+  const [first] = results;
+  const hasFailed = first && results.every(({status}) => status >= 500);
+  attempts.onResult(reply.endpoint, hasFailed ? problemError(first.problem ?? {}, {status: first.status}) : undefined);
   return results.map((result) => ({...result, node: reply.endpoint.name}));
 }
 

@@ -2,7 +2,7 @@ import {only, positive} from "./arguments.js";
 import {Attempts, describe, RetryBudget, type AttemptContext} from "./attempts.js";
 import {checkName, isBytes, percentEncode, type Name} from "./bytes.js";
 import {Senders} from "./change.js";
-import {Discovery} from "./discovery.js";
+import {Discovery, type Waiter} from "./discovery.js";
 import {Endpoints, type Endpoint} from "./endpoints.js";
 import {expected, GrammeError, localError, type Outcome} from "./errors.js";
 import {Hedging} from "./hedging.js";
@@ -121,26 +121,27 @@ export class Cluster implements AttemptContext {
     }
   }
 
-  /** Sends one request for the ring, outside any call. It does not keep the process alive. */
-  async askRing(endpoint: Endpoint, method: string, headers: Record<string, string>): Promise<RawResponse> {
-    this.checkActive(undefined);
+  /** Sends one request for the ring. Unless a call waits for it, it does not keep the process alive. */
+  async askRing(
+    endpoint: Endpoint,
+    method: string,
+    headers: Record<string, string>,
+    waiter?: Waiter,
+  ): Promise<RawResponse> {
+    this.checkActive(waiter?.signal);
     const target = `${endpoint.basePath}/v1/ring`;
-    const raw = {method, target, headers, body: undefined, isStream: false, isDedicated: true};
-    const limitMs = method === "HEAD" ? this.attemptTimeoutMs : this.timeoutMs;
-    const exchange = this.transport.send(endpoint.url, {...raw, host: endpoint.host, isBackground: true});
-    const timer = setTimeout(() => exchange.abort(), Math.min(limitMs, MAX_TIMER_MS));
+    const raw = {method, target, headers, body: undefined, isStream: false, isDedicated: true, isProbe: true};
+    const limitMs = waiter ? waiter.deadline - now() : method === "HEAD" ? this.attemptTimeoutMs : this.timeoutMs;
+    const exchange = this.transport.send(endpoint.url, {...raw, host: endpoint.host, isBackground: !waiter});
+    const timer = setTimeout(() => exchange.abort(), Math.max(1, Math.min(limitMs, MAX_TIMER_MS)));
     (timer as {unref?(): void}).unref?.();
-    const forgetClose = onAbort(this.closed, () => exchange.abort());
+    const removers = [this.closed, waiter?.signal].map((source) => onAbort(source, () => exchange.abort()));
     try {
       return await exchange.response;
     } finally {
       clearTimeout(timer);
-      forgetClose();
+      removers.forEach((remove) => remove());
     }
-  }
-
-  async resolve(name: string): Promise<string[]> {
-    return (await this.transport.resolve?.(name)) ?? [];
   }
 
   /** Logs a failover, once until the endpoint serves a call again. */

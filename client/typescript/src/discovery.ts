@@ -1,43 +1,45 @@
+import {Addresses, isLoopback} from "./addresses.js";
 import {decodeUtf8} from "./bytes.js";
 import {Endpoint, type Endpoints} from "./endpoints.js";
-import type {RawResponse} from "./transport.js";
-import {now} from "./waiting.js";
+import type {RawResponse, Transport} from "./transport.js";
+import {now, sleep} from "./waiting.js";
 
 const MIN_INTERVAL_MS = 1000;
 const MAX_INTERVAL_MS = 30_000;
 
+/** The call that waits for a probe. A probe without one runs in the background. */
+export interface Waiter {
+  deadline: number;
+  signal: AbortSignal | undefined;
+}
+
 /** What discovery needs from its client. */
 export interface DiscoveryContext {
   readonly endpoints: Endpoints;
-  /** Sends one request for the ring, outside any call. */
-  askRing(endpoint: Endpoint, method: string, headers: Record<string, string>): Promise<RawResponse>;
+  readonly transport: Transport;
+  askRing(endpoint: Endpoint, method: string, headers: Record<string, string>, waiter?: Waiter): Promise<RawResponse>;
   headers(own: Record<string, string>): Record<string, string>;
-  resolve(name: string): Promise<string[]>;
   warn(message: string): void;
 }
 
 interface Ring {
   epoch: string;
-  members: {data: string; zone: string}[];
+  members: {data: string; zone: string; state: string}[];
 }
 
-/**
- * Learns the cluster's id, its members and the addresses of the configured names, in the background (rule 16). It
- * makes a discovered endpoint usable once a probe without the token has found the same cluster there.
- */
+/** Finds the cluster's id and the reserves, and confirms them (rule 16). It never fails a call. */
 export class Discovery {
   /** The header with the cluster's id, from the options or the first ring. */
   readonly identity: Record<string, string> = {};
   readonly #client: DiscoveryContext;
   readonly #findsEndpoints: boolean;
-  readonly #addresses = new Map<Endpoint, string[]>();
+  readonly #addresses: Addresses;
   /** The zone of each member, by its name as an endpoint. */
   #members = new Map<string, string>();
   #epoch: string | undefined;
   // Times instead of flags, because some runtimes drop the work that outlives a call.
   #fetchedAt = -Infinity;
-  #checkedAt = Infinity;
-  #checkDueAt = Infinity;
+  #intervalMs = MAX_INTERVAL_MS;
 
   /** @param findsEndpoints if false, it learns only the cluster's id */
   constructor(client: DiscoveryContext, findsEndpoints: boolean, clusterId: string | undefined) {
@@ -46,34 +48,48 @@ export class Discovery {
     }
     this.#client = client;
     this.#findsEndpoints = findsEndpoints;
-    for (const endpoint of client.endpoints.configured) {
-      if (findsEndpoints && !/^[\d.]+$|:/.test(endpoint.url.hostname)) {
-        this.#addresses.set(endpoint, []);
-        this.#checkDueAt = -Infinity;
+    this.#addresses = new Addresses(client.transport);
+  }
+
+  /** Fetches the ring in the background, if that is due, from an endpoint that has just responded with this epoch. */
+  refresh(source: Endpoint, epoch: string | undefined, maxAgeMs = Infinity): void {
+    const hasChanged = (epoch ?? this.#epoch) !== this.#epoch;
+    const intervalMs = hasChanged ? 0 : this.#members.size > 0 ? Math.min(this.#intervalMs, maxAgeMs) : Infinity;
+    const ageMs = now() - this.#fetchedAt;
+    if (intervalMs < Infinity && ageMs >= Math.max(MIN_INTERVAL_MS, intervalMs)) {
+      this.#fetchedAt = now();
+      this.#fetchRing(source).catch(ignore);
+    }
+  }
+
+  /** Confirms a reserve, if a call has no other endpoint left. Each step gets the time that `nextStep` allows. */
+  async findAlternative(tried: readonly Endpoint[], nextStep: () => Waiter): Promise<void> {
+    const {endpoints} = this.#client;
+    if (!this.#findsEndpoints || endpoints.hasAlternative(tried, now())) {
+      return;
+    }
+    const lookups = new AbortController();
+    const {deadline, signal} = nextStep();
+    void this.#resolveEndpoints().finally(() => lookups.abort());
+    await sleep(deadline - now(), signal, lookups.signal);
+    this.#update();
+    for (const proxy of endpoints.configured) {
+      if (proxy.isProxy && proxy.state === "silent" && this.#members.size > 0) {
+        const waiter = nextStep();
+        const response = await this.#client.askRing(proxy, "OPTIONS", {...this.identity}, waiter).catch(ignore);
+        if (response) {
+          proxy.state = response.status === 421 ? "foreign" : "responds";
+        } else if (!waiter.signal?.aborted) {
+          proxy.state = "bypassed";
+        }
       }
     }
-  }
-
-  onAttempt(time: number): void {
-    if (time >= this.#checkDueAt) {
-      this.#checkedAt = Infinity;
-      this.#checkDueAt = time + MAX_INTERVAL_MS;
-      this.#check().catch(ignore);
+    const waiter = nextStep();
+    for (const reserve of this.#unconfirmed()) {
+      if (now() < waiter.deadline && !endpoints.hasAlternative(tried, now())) {
+        await this.#confirm(reserve, waiter).catch(ignore);
+      }
     }
-  }
-
-  onResponse(endpoint: Endpoint, {status, headers}: RawResponse): void {
-    const hasChanged = (headers["gramme-ring-epoch"] ?? this.#epoch) !== this.#epoch;
-    if (hasChanged && (status < 400 || status === 404) && now() - this.#fetchedAt >= MIN_INTERVAL_MS) {
-      this.#fetchedAt = now();
-      this.#fetchRing(endpoint).catch(ignore);
-    }
-  }
-
-  /** Brings the next check forward. A reserve whose node is gone must be confirmed again. */
-  onFailure(endpoint: Endpoint, isGone: boolean): void {
-    endpoint.isUsable &&= !(isGone && this.#client.endpoints.reserves.includes(endpoint));
-    this.#checkDueAt = Math.min(this.#checkDueAt, this.#checkedAt + MIN_INTERVAL_MS);
   }
 
   async #fetchRing(source: Endpoint): Promise<void> {
@@ -87,75 +103,116 @@ export class Discovery {
     if (cluster !== undefined && (this.identity["gramme-cluster"] ??= cluster) !== cluster) {
       return;
     }
-    if (cluster !== undefined && this.#findsEndpoints) {
-      const scheme = this.#client.endpoints.configured.some(({url}) => url.protocol === "https:") ? "https" : "http";
-      this.#members = new Map(members.map(({data, zone}) => [new URL(`${scheme}://${data}`).origin, zone]));
-      const {zone} = this.#client.endpoints;
-      if (zone && this.#epoch === undefined && !members.some((member) => member.zone === zone)) {
-        this.#client.warn(`no member is in the zone ${zone}; gramme cluster status lists the zones`);
-      }
-      this.#checkDueAt = now() + MAX_INTERVAL_MS;
-      this.#update();
+    // A node that has left the ring receives no newer ones.
+    if (
+      source.state === "bypassed" &&
+      (termOf(epoch) - termOf(this.#epoch) || numberOf(epoch) - numberOf(this.#epoch)) < 0
+    ) {
+      return;
     }
+    const {configured, zone} = this.#client.endpoints;
+    const isFirst = this.#epoch === undefined;
     this.#epoch = epoch;
-  }
-
-  async #check(): Promise<void> {
-    for (const endpoint of this.#addresses.keys()) {
-      const {protocol, hostname, port} = endpoint.url;
-      const found = await this.#client.resolve(hostname).catch(() => []);
-      const hosts = [...new Set(found)].map((address) => (address.includes(":") ? `[${address}]` : address));
-      if (hosts.length > 0) {
-        const names = hosts.map((host) => new URL(`${protocol}//${host}:${port}`).origin + endpoint.basePath);
-        this.#addresses.set(endpoint, names);
-      }
+    if (cluster === undefined || !this.#findsEndpoints) {
+      return;
+    }
+    if (zone && isFirst && !members.some((member) => member.zone === zone)) {
+      this.#client.warn(`no member is in the zone ${zone}; gramme cluster status lists the zones`);
+    }
+    const scheme = configured.some(({url}) => url.protocol === "https:") ? "https" : "http";
+    // A restored copy lists the original's address for a member that it has never seen.
+    const seen = members
+      .map((member) => ({...member, url: new URL(`${scheme}://${member.data}`)}))
+      .filter(({url, state}) => state !== "unknown" || this.#members.has(url.origin));
+    this.#members = new Map(seen.map((member) => [member.url.origin, member.zone]));
+    this.#intervalMs = seen.length === members.length ? MAX_INTERVAL_MS : MIN_INTERVAL_MS;
+    await this.#resolveEndpoints();
+    const unlisted = configured.filter(({name}) => !this.#members.has(name));
+    for (const {url} of seen.filter((member) => unlisted.some((endpoint) => endpoint.url.port === member.url.port))) {
+      await this.#addresses.resolve(url);
     }
     this.#update();
+    await Promise.allSettled(this.#unconfirmed().map((reserve) => this.#confirm(reserve)));
   }
 
+  async #resolveEndpoints(): Promise<void> {
+    await Promise.all(this.#client.endpoints.configured.map(({url}) => this.#addresses.resolve(url)));
+  }
+
+  /** Determines which endpoints are members, and lists the reserves. */
   #update(): void {
     const {endpoints} = this.#client;
-    const members = this.#members;
-    const hosts = new Map<string, string | undefined>([...members.keys()].map((name) => [name, undefined]));
-    const aliases: string[] = [];
+    const members = [...this.#members.keys()].map((name) => new URL(name));
+    const hosts = new Map<string, string | undefined>(members.map(({origin}) => [origin, undefined]));
+    const aliases: (string | undefined)[] = [];
     for (const endpoint of endpoints.configured) {
-      const addresses = this.#addresses.get(endpoint) ?? [];
-      const names = [endpoint.name, ...(addresses.length === 1 ? addresses : [])];
-      aliases.push(...names);
-      addresses.forEach((address) => hosts.set(address, endpoint.url.host));
-      const listedAs = (endpoint.listedAs = names.find((name) => members.has(name)) ?? endpoint.listedAs);
-      const hasLeft = listedAs !== undefined && names.includes(listedAs) && !members.has(listedAs);
+      const {name, url, basePath} = endpoint;
+      const addresses = this.#addresses.of(url);
+      const isAlias = (other: URL) => other.port === url.port && !basePath && this.#addresses.areSame(url, other);
+      const member = this.#members.has(name) ? name : members.find(isAlias)?.origin;
+      if (addresses.length === 1 || member === name) {
+        aliases.push(name, member);
+        endpoint.zone = this.#members.get(member ?? "");
+      }
+      for (const address of addresses.length > 1 ? addresses : []) {
+        hosts.set(new URL(`${url.protocol}//${address}:${url.port}`).origin + basePath, url.host);
+      }
+      endpoint.listedAt = member ? addresses : endpoint.listedAt;
+      const hasLeft = !member && addresses.some((address) => endpoint.listedAt.includes(address));
       if (hasLeft && endpoint.isUsable) {
-        this.#client.warn(`the endpoint ${endpoint.name} has left the ring; replace it in the configuration`);
+        this.#client.warn(`the endpoint ${name} has left the ring; replace it in the configuration`);
       }
       endpoint.isUsable = !hasLeft;
+      endpoint.isProxy = !member && !hasLeft;
     }
-    aliases.forEach((name) => hosts.delete(name));
+    // A proxy on this machine may be a tunnel that encrypts, so nothing may leave the machine in plain text.
+    const {configured} = endpoints;
+    const mayBeTunnel =
+      configured.every(({listedAt}) => listedAt.length === 0) && configured.some(({url}) => isLoopback(url));
     const former = new Map(endpoints.reserves.map((reserve) => [reserve.name, reserve]));
-    endpoints.reserves = [...hosts].map(
-      ([name, host]) => former.get(name) ?? Object.assign(new Endpoint(name, "", host), {isUsable: false}),
+    endpoints.reserves = [...hosts]
+      .map(([name, host]) => former.get(name) ?? Object.assign(new Endpoint(name, "", host), {isUsable: false}))
+      .filter(
+        ({name, url}) => !aliases.includes(name) && !(mayBeTunnel && url.protocol === "http:" && !isLoopback(url)),
+      );
+    endpoints.reserves.forEach((reserve) => (reserve.zone = this.#members.get(reserve.name)));
+  }
+
+  /** Returns the reserves to probe, with those that have failed last. */
+  #unconfirmed(): Endpoint[] {
+    const reserves = this.#client.endpoints.permitted.filter(
+      ({isUsable, restsUntil}) => !isUsable && restsUntil <= now(),
     );
-    for (const endpoint of [...endpoints.configured, ...endpoints.reserves]) {
-      endpoint.zone = members.get(endpoint.listedAs ?? endpoint.name);
-    }
-    this.#checkedAt = now();
-    for (const reserve of endpoints.reserves.filter(({isUsable}) => !isUsable)) {
-      this.#confirm(reserve).catch(ignore);
-    }
+    return reserves.sort((first, second) => first.restsUntil - second.restsUntil || Math.random() - 0.5);
   }
 
   /** Until the cluster's id is known, the only reserves are the addresses of names, and any node will do. */
-  async #confirm(reserve: Endpoint): Promise<void> {
+  async #confirm(reserve: Endpoint, waiter?: Waiter): Promise<void> {
+    const client = this.#client;
     const identity = {...this.identity};
-    const {headers} = await this.#client.askRing(reserve, "OPTIONS", identity);
-    if (headers["gramme-request-id"] !== undefined && headers["gramme-cluster"] === identity["gramme-cluster"]) {
+    const headers = (await client.askRing(reserve, "OPTIONS", identity, waiter).catch(ignore))?.headers ?? {};
+    let isConfirmed =
+      headers["gramme-request-id"] !== undefined && headers["gramme-cluster"] === identity["gramme-cluster"];
+    // A restored copy has the original's id, but begins a new term.
+    isConfirmed &&= termOf(headers["gramme-ring-epoch"] ?? this.#epoch) >= termOf(this.#epoch);
+    if (isConfirmed && reserve.host === undefined) {
+      const response = await client.askRing(reserve, "HEAD", client.headers({}), waiter).catch(ignore);
+      isConfirmed = response !== undefined && ![401, 403, 421].includes(response.status);
+    }
+    if (isConfirmed) {
       reserve.isUsable = true;
       reserve.onResponded();
+    } else if (!reserve.isUsable) {
+      reserve.onFailed();
     }
   }
 }
 
+/** An epoch is a term, a dot and a number. One of the first term has only the number. */
+const termOf = (epoch = "") => Number(/^(\d+)\.\d+$/.exec(epoch)?.[1] ?? 1);
+const numberOf = (epoch = "") => Number(epoch.split(".").at(-1));
+
 /** Calls do not depend on discovery, and a later one starts it again. */
-function ignore(): void {
+function ignore(): undefined {
   return undefined;
 }

@@ -4,6 +4,8 @@ import {now} from "./waiting.js";
 const FIRST_REST_MS = 250;
 const MAX_REST_MS = 5000;
 const TIME_LIFETIME_MS = 60_000;
+/** With these, a node of the client's own cluster refers it to the other members, even through a proxy. */
+const REFERRALS = new Set<unknown>(["draining", "region-not-serving", "not-enough-replicas"]);
 
 /** One address of the cluster. After a failure it rests, which means that calls prefer the others. */
 export class Endpoint {
@@ -13,8 +15,15 @@ export class Endpoint {
   readonly name: string;
   /** Is false for a configured endpoint that has left the ring, and for another until a probe has confirmed it. */
   isUsable = true;
-  /** The name under which a ring has listed this configured endpoint. */
-  listedAs: string | undefined;
+  /** Whether this is a configured endpoint that no ring has shown to be a member. */
+  isProxy = false;
+  /** The addresses that this configured endpoint had when a ring last listed it. */
+  listedAt: readonly string[] = [];
+  /**
+   * It is `silent` after an attempt without a response, which may concern only one connection. It is `bypassed` if a
+   * new connection got no response either, or the node behind it cannot serve, and `foreign` in another cluster.
+   */
+  state: "responds" | "silent" | "bypassed" | "foreign" = "responds";
   zone: string | undefined;
   /** Whether its failure has been logged. */
   isReported = false;
@@ -26,6 +35,7 @@ export class Endpoint {
   /** Whether any change may have a start time, and not only one that may be hedged. */
   acceptsStartTimes = false;
   #restMs = 0;
+  #failedAt = -Infinity;
   #time = 0;
   #timeReceivedAt = -Infinity;
 
@@ -96,7 +106,28 @@ export class Endpoint {
     }
   }
 
-  onFailed(): void {
+  /** Records a result that is not from a node. */
+  onForeignResult(hasResponded: boolean): void {
+    if (hasResponded && this.state !== "foreign") {
+      this.state = "responds";
+    } else if (this.state === "responds") {
+      this.state = "silent";
+    }
+  }
+
+  /** Records the problem type of a node's response, if any. A node that is starting may not know its cluster yet. */
+  onNodeResult(type: string | undefined): void {
+    if (type !== "starting") {
+      this.state = type === "wrong-cluster" ? "foreign" : REFERRALS.has(type) ? "bypassed" : "responds";
+    }
+  }
+
+  /** An attempt that began before the last failure does not lengthen the rest. */
+  onFailed(startedAt = Infinity): void {
+    if (startedAt <= this.#failedAt && this.isFailing) {
+      return;
+    }
+    this.#failedAt = now();
     this.#restMs = Math.min(MAX_REST_MS, Math.max(FIRST_REST_MS, 2 * this.#restMs));
     this.restsUntil = now() + this.#restMs;
   }
@@ -130,13 +161,21 @@ export class Endpoints {
     if (list.length === 0) {
       throw new TypeError("no endpoints: set endpoints, or GRAMME_ENDPOINTS for fromEnv, such as to localhost:7070");
     }
-    this.configured = list.map((address) => new Endpoint(address, defaultScheme));
+    this.configured = list.map((address) => Object.assign(new Endpoint(address, defaultScheme), {isProxy: true}));
     this.#turn = Math.floor(Math.random() * list.length);
+  }
+
+  /** The reserves that the configured endpoints permit at present, whether or not they are confirmed. */
+  get permitted(): readonly Endpoint[] {
+    const current = this.configured.filter(({isUsable}) => isUsable);
+    const own = current.filter(({state}) => state !== "foreign");
+    const mayUseMembers = own.some(({isProxy}) => !isProxy) || current.every(({state}) => state === "bypassed");
+    return current.length > 0 && own.length === 0 ? [] : this.reserves.filter(({host}) => mayUseMembers || host);
   }
 
   /** The usable endpoints, of which there is at least one. */
   get all(): readonly Endpoint[] {
-    const usable = [...this.configured, ...this.reserves].filter(({isUsable}) => isUsable);
+    const usable = [...this.configured, ...this.permitted].filter(({isUsable}) => isUsable);
     return usable.length > 0 ? usable : this.configured;
   }
 
@@ -144,14 +183,22 @@ export class Endpoints {
   #group(tried: readonly Endpoint[], time: number): readonly Endpoint[] {
     const {configured, zone} = this;
     const near = zone ? this.all.filter((endpoint) => endpoint.zone === zone) : [];
-    if (near.some((endpoint) => !tried.includes(endpoint) && !endpoint.isAvoided(time))) {
-      return near;
+    const bypassed = configured.filter(({isProxy, state}) => isProxy && state === "bypassed");
+    for (const preferred of [bypassed, near]) {
+      if (preferred.some((endpoint) => !tried.includes(endpoint) && !endpoint.isAvoided(time))) {
+        return preferred;
+      }
     }
     const areWell = configured.every(({isUsable, isFailing}) => isUsable && !isFailing);
     return areWell && tried.length < configured.length ? configured : this.all;
   }
 
-  /** Whether an endpoint is left for a hedge. */
+  /** A reserve whose node is gone must be confirmed again before it receives the token. */
+  onGone(endpoint: Endpoint): void {
+    endpoint.isUsable &&= !this.reserves.includes(endpoint);
+  }
+
+  /** Whether an endpoint is left for a hedge or a failover. */
   hasAlternative(tried: readonly Endpoint[], time: number): boolean {
     return this.all.some((endpoint) => !tried.includes(endpoint) && !endpoint.isAvoided(time));
   }

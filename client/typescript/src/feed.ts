@@ -6,6 +6,7 @@ import type {Endpoint} from "./endpoints.js";
 import type {KeyedEntry, WireEntry} from "./entries.js";
 import {expected, problemError} from "./errors.js";
 import type {Scope} from "./keyspace.js";
+import {Observer} from "./observer.js";
 import {request, type Reply} from "./request.js";
 import {keyedEntry} from "./secondary-index.js";
 import {ioTimeout, now, onAbort} from "./waiting.js";
@@ -68,13 +69,16 @@ export async function* feed<T>(scope: Scope<T>, options: FeedOptions): AsyncGene
     const start = cursor === undefined ? {from: options.from} : {cursor};
     const call = request("GET", `/v1/changes/${scope.segment}`, {...fields, ...start});
     const token = cluster.token();
+    let reply: Reply | undefined;
     try {
       const stream = {...call, isUntimed: true, isStream: true, isDedicated: true, avoid: endpoint};
-      const reply = await cluster.send(stream, {signal});
+      reply = await cluster.send(stream, {signal});
       endpoint = reply.endpoint;
       let pages = 0;
       for await (const page of pagesOf(scope, reply, 3 * heartbeatMs, signal)) {
         cursor = page.cursor;
+        // No line of a feed announces a new ring.
+        cluster.discovery?.refresh(endpoint, undefined, heartbeatMs);
         // The opening page does not reset the backoff, because a node may fail right after it every time.
         failures = ++pages > 1 ? 0 : failures;
         yield page;
@@ -84,6 +88,9 @@ export async function* feed<T>(scope: Scope<T>, options: FeedOptions): AsyncGene
       }
     } catch (thrown) {
       const error = expected(thrown);
+      if (reply && cluster.hooks && !signal?.aborted && !cluster.closed.aborted) {
+        new Observer(cluster.hooks, "GET", call.target).fail(reply.endpoint.name, error);
+      }
       const isRotated = error.status === 401 && cluster.token() !== token;
       // Until a node has accepted the feed, a failure may be a wrong address, which no retry mends.
       if (!endpoint || !(error.retryable || isRotated || (error.status ?? 0) >= 500)) {

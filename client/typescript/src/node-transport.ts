@@ -12,6 +12,7 @@ const MAX_HEADER_BYTES = 128 * 1024;
 /** Gateways forget idle connections, often without closing them. */
 const MAX_IDLE_MS = 15_000;
 const SUSPICIOUS_IDLE_MS = 1000;
+const CONNECT_CHECK_MS = 250;
 
 /** Is false in runtimes that imitate `node:http` with `fetch`, and so may resend requests. */
 export function isNode(): boolean {
@@ -30,18 +31,27 @@ export function nodeTransport(tls: TlsOptions | undefined): Transport {
       key: tls.cert && Buffer.from(tls.key ?? tls.cert),
     });
   // Private agents, which ignore the proxy variables of the environment.
-  const agents = (maxSockets: number) => ({
-    plain: new http.Agent({keepAlive: true, timeout: MAX_IDLE_MS, maxSockets}).on("free", onIdle),
-    secure: new https.Agent({keepAlive: true, timeout: MAX_IDLE_MS, maxSockets, secureContext}).on("free", onIdle),
+  const agents = (maxSockets: number, keepAlive = true) => ({
+    plain: new http.Agent({keepAlive, timeout: MAX_IDLE_MS, maxSockets}).on("free", onIdle),
+    secure: new https.Agent({keepAlive, timeout: MAX_IDLE_MS, maxSockets, secureContext}).on("free", onIdle),
   });
   const shared = agents(MAX_CONNECTIONS_PER_NODE);
   const dedicated = agents(Infinity);
+  const probes = agents(Infinity, false);
+  const callAgents = [shared.plain, shared.secure, dedicated.plain, dedicated.secure];
+
+  /** A pending connect keeps the process alive despite `unref`, so it may last only while calls are in flight. */
+  function detach(request: ClientRequest, socket: Socket): void {
+    const hasCalls = () => callAgents.some(({sockets}) => Object.keys(sockets).length > 0);
+    const timer = setInterval(() => socket.connecting && !hasCalls() && request.destroy(), CONNECT_CHECK_MS).unref();
+    socket.unref().once("close", () => clearInterval(timer));
+  }
 
   return {
     isFetch: false,
-    send(endpoint, {method, target, headers, body, isStream, isDedicated, host, isBackground}) {
+    send(endpoint, {method, target, headers, body, isStream, isDedicated, host, isProbe, isBackground}) {
       const isSecure = endpoint.protocol === "https:";
-      const pools = isDedicated ? dedicated : shared;
+      const pools = isProbe ? probes : isDedicated ? dedicated : shared;
       const agent = isSecure ? pools.secure : pools.plain;
       const {hostname, port} = endpoint;
       const request = (isSecure ? https : http).request({
@@ -55,7 +65,7 @@ export function nodeTransport(tls: TlsOptions | undefined): Transport {
       });
       const exchange = exchangeOf(request, agent, isStream);
       if (isBackground) {
-        request.on("socket", (socket) => socket.unref());
+        request.on("socket", (socket) => detach(request, socket));
       }
       request.end(body);
       return exchange;
@@ -64,8 +74,12 @@ export function nodeTransport(tls: TlsOptions | undefined): Transport {
       const found = await process.getBuiltinModule("node:dns").promises.lookup(name, {all: true});
       return found.map(({address}) => address);
     },
+    ownAddresses() {
+      const interfaces = Object.values(process.getBuiltinModule("node:os").networkInterfaces());
+      return interfaces.flatMap((addresses = []) => addresses.map(({address}) => address));
+    },
     close() {
-      [shared.plain, shared.secure, dedicated.plain, dedicated.secure].forEach((agent) => agent.destroy());
+      [...callAgents, probes.plain, probes.secure].forEach((agent) => agent.destroy());
     },
   };
 }

@@ -60,7 +60,7 @@ export class Observer {
       try {
         return await work();
       } catch (error) {
-        this.#last = {...this.#last, error};
+        this.onError(error);
         throw error;
       } finally {
         this.#end(span, onCall, {...this.#last, durationMs: now() - startedAt});
@@ -68,6 +68,16 @@ export class Observer {
     };
     const name = `${this.#last.operation} ${this.#last.bucket ?? ""}`.trim();
     return tracer ? (tracer.startActiveSpan(name, CLIENT_SPAN, run) as Promise<R>) : run();
+  }
+
+  onError(error: unknown): void {
+    this.#last = {...this.#last, error};
+  }
+
+  /** Reports a failure that has no call of its own, such as that of an open feed. */
+  fail(node: string, error: GrammeError): void {
+    const span = this.#hooks.tracer?.startSpan(this.#last.operation, CLIENT_SPAN);
+    this.#end(span, this.#hooks.onCall, {...this.#last, node, error});
   }
 
   /** `send` receives the header that lets the node's spans join the trace. */

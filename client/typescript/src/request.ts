@@ -22,6 +22,8 @@ export interface Call {
   isSlow?: boolean;
   /** The time for which the node may hold a long poll. */
   waitMs?: number;
+  /** Only the results in the response show whether the node has served it. */
+  isBatch?: boolean;
   isStream?: boolean;
   isDedicated?: boolean;
   /** An endpoint to try last. */

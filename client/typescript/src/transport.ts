@@ -13,6 +13,8 @@ export interface RawRequest {
   isDedicated: boolean;
   /** Replaces the endpoint's host and port in the `Host` header and for TLS. */
   host: string | undefined;
+  /** Gets a new connection, so that its failure concerns the endpoint. */
+  isProbe?: boolean;
   /** Does not keep the process alive. */
   isBackground?: boolean;
 }
@@ -40,6 +42,8 @@ export interface Transport {
   send(endpoint: URL, request: RawRequest): Exchange;
   /** Returns the addresses of a name, if the library can connect to a chosen one. */
   resolve?(name: string): Promise<string[]>;
+  /** Returns the addresses of this machine. */
+  ownAddresses?(): string[];
   close(): void;
 }
 

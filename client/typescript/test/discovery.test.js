@@ -1,6 +1,10 @@
 // Members and addresses that the client discovers (rule 16), on stand-ins for nodes.
 import assert from "node:assert/strict";
+import {spawn} from "node:child_process";
 import dns from "node:dns";
+import {once} from "node:events";
+import net from "node:net";
+import os from "node:os";
 import {test} from "node:test";
 import {setTimeout as pause} from "node:timers/promises";
 import {Gramme} from "gramme-client";
@@ -22,9 +26,9 @@ function cluster(t) {
         return [421, problem("wrong-cluster", "none", true), headers];
       }
       if (url !== "/v1/ring") {
-        return [200, member.data, headers];
+        return member.respond?.(headers) ?? [200, member.data, headers];
       }
-      const members = [...ring].map(({data, zone}) => ({data, zone}));
+      const members = [...ring].map(({data, listed = data, zone}) => ({data: listed, zone}));
       return [200, {epoch, members}, method === "GET" || expected ? {...headers, "gramme-cluster": member.id} : {}];
     };
     member.data = await serve(t, respond, undefined, at);
@@ -40,14 +44,15 @@ function connect(t, endpoints, options) {
   t.after(() => db.close());
   const get = async () => (await db.bucket("b").get("k")).value;
   return {
+    db,
     get,
     warnings,
     /** Returns the members that serve some calls. */
     servers: async () => [...new Set([await get(), await get(), await get(), await get()])].sort(),
     /** Keeps calling until the condition holds. */
-    async until(condition) {
+    async until(condition, call = get) {
       const deadline = performance.now() + 45_000;
-      while (!condition(await get())) {
+      while (!condition(await call())) {
         assert.ok(performance.now() < deadline, `never true: ${condition}`);
         await pause(10);
       }
@@ -78,8 +83,8 @@ test("calls stay with a load balancer while it works", async (t) => {
   const [balancer, member] = [await start(), await start()];
   balancer.ring.delete(balancer);
   const {servers, until} = connect(t, balancer.data);
-  await until(() => wasProbed(member));
-  assert.deepEqual(await servers(), [balancer.data]);
+  await until(() => balancer.requests.some(({url}) => url === "/v1/ring"));
+  assert.deepEqual([await servers(), member.requests], [[balancer.data], []]);
 });
 
 test("an address of another cluster gets no token", async (t) => {
@@ -139,4 +144,94 @@ test("a configured id keeps the first call from another cluster", async (t) => {
 test("a zone without members is reported", async (t) => {
   const {until, warnings} = connect(t, (await cluster(t)()).data, {zone: "A"});
   await until(() => warnings.join().includes("no member is in the zone A"));
+});
+
+test("an endpoint under another name is a member", async (t) => {
+  const start = cluster(t);
+  const [seed, near] = [await start(), await start({zone: "b"})];
+  await connect(t, seed.data.replace("127.0.0.1", "localhost"), {zone: "b"}).until((server) => server === near.data);
+});
+
+for (const isOwnNode of [false, true]) {
+  test(`members on other machines are ${isOwnNode ? "used beside a local node" : "not used around a tunnel"}`, async (t) => {
+    const start = cluster(t);
+    const [endpoint, other, local] = [await start(), await start(), await start()];
+    // Only their names suggest that these two are on other machines.
+    endpoint.listed = endpoint.data.replace("127.0.0.1", "first.test");
+    other.listed = other.data.replace("127.0.0.1", "second.test");
+    const addressOf = (name) => ({address: name === "first.test" ? "127.0.0.9" : "127.0.0.1", family: 4});
+    t.mock.method(dns.promises, "lookup", async (name) => [addressOf(name)]);
+    t.mock.method(dns, "lookup", (name, _options, callback) => callback(null, [addressOf(name)]));
+    t.mock.method(os, "networkInterfaces", () => ({eth0: isOwnNode ? [addressOf("first.test")] : []}));
+    const {get, until} = connect(t, endpoint.data);
+    endpoint.respond = (headers) => [503, problem("draining", "none", true), headers];
+    local.respond = endpoint.respond;
+    const server = () => get().catch(() => undefined);
+    if (isOwnNode) {
+      await until((found) => found === other.data, server);
+    } else {
+      await until(() => wasProbed(local), server);
+      assert.deepEqual([await server(), other.requests], [undefined, []]);
+    }
+  });
+}
+
+test("a feed follows the replacement of its only node", async (t) => {
+  const start = cluster(t);
+  const old = await start();
+  const page = (member) => (headers) => [
+    200,
+    `${JSON.stringify({type: "cursor", cursor: member.data, silent: []})}\n`,
+    headers,
+  ];
+  old.respond = page(old);
+  const pages = connect(t, old.data)
+    .db.bucket("b")
+    .changes({signal: AbortSignal.timeout(45_000)});
+  assert.equal((await pages.next()).value.cursor, old.data);
+  const next = await start();
+  next.respond = page(next);
+  old.ring.delete(old);
+  old.respond = (headers) => [503, problem("region-not-serving", "none", true), headers];
+  assert.equal((await pages.next()).value.cursor, next.data);
+  await pages.return();
+});
+
+test("an overloaded member of the zone loses its preference", async (t) => {
+  const start = cluster(t);
+  const [seed, near] = [await start(), await start({zone: "b"})];
+  const {get, until} = connect(t, seed.data, {zone: "b"});
+  await until((server) => server === near.data);
+  near.respond = (headers) => [503, problem("overloaded", "none", true), headers];
+  near.requests.length = 0;
+  for (let i = 0; i < 60; i++) {
+    assert.equal(await get(), seed.data);
+  }
+  assert.ok(near.requests.length < 20, `${near.requests.length} requests`);
+});
+
+test("a member that drops connections does not delay the exit", async (t) => {
+  // A stopped process accepts no connections, so the kernel drops further ones once its queue is full.
+  const listen = `const server = net.createServer().listen({host: "127.0.0.1", port: 0, backlog: 1}, () => {
+    fs.writeSync(1, String(server.address().port));
+    process.kill(process.pid, "SIGSTOP");
+  });`;
+  const hole = spawn(process.execPath, ["-e", listen]);
+  t.after(() => hole.kill("SIGKILL"));
+  const port = Number((await once(hole.stdout, "data"))[0]);
+  const fillers = Array.from({length: 4}, () => net.connect(port, "127.0.0.1").on("error", () => {}));
+  t.after(() => fillers.forEach((socket) => socket.destroy()));
+
+  const start = cluster(t);
+  const [seed, unreachable, member] = [await start(), await start(), await start()];
+  unreachable.listed = `127.0.0.1:${port}`;
+  const program = `const {Gramme} = require("gramme-client");
+    new Gramme({endpoints: "${seed.data}", timeoutMs: 600_000}).bucket("b").get("k");
+    process.stdin.resume();`;
+  const child = spawn(process.execPath, ["-e", program], {timeout: 45_000});
+  while (!wasProbed(member) && child.exitCode === null) {
+    await pause(10);
+  }
+  child.stdin.end();
+  assert.deepEqual(await once(child, "exit"), [0, null]);
 });

@@ -37,13 +37,13 @@ const setFields = (call) =>
     .then(nothing);
 const getJson = async (call) => (await json(call).get(call.key)).value;
 
-function open({client, endpoints, token, tokenFile, timeoutMillis, attemptTimeoutMillis, hedging = false, ca}) {
+function open({client, endpoints, token, tokenFile, timeoutMillis, attemptTimeoutMillis, hedging = false, ca, zone}) {
   const transport = usesFetch ? {fetch} : {tls: ca && {ca: readFileSync(ca)}};
   const settings = {endpoints, token, timeoutMs: timeoutMillis, attemptTimeoutMs: attemptTimeoutMillis, hedging};
   if (tokenFile) {
     process.env.GRAMME_TOKEN_FILE = tokenFile;
   }
-  const opened = Gramme.fromEnv({...settings, ...transport});
+  const opened = Gramme.fromEnv({...settings, ...transport, zone});
   delete process.env.GRAMME_TOKEN_FILE;
   clients.set(client, {db: opened, session: opened.session()});
 }

@@ -53,3 +53,25 @@ test("a batch is one call, and an exception of a hook does not change its result
   assert.equal((await db.batch([db.bucket("b").op.get("k")]))[0].reason.type, "draining");
   assert.match(warnings.join(), /POST batch 2 draining$/);
 });
+
+test("a failure within a successful response is reported", async (t) => {
+  const forbidden = {...problem("forbidden", "none", false), status: 403};
+  const line = `${JSON.stringify({type: "error", problem: forbidden})}\n`;
+  const endpoints = await serve(t, ({method}) => [
+    200,
+    method === "GET" ? line : {results: [{status: 403, problem: forbidden}]},
+  ]);
+  const failures = [];
+  const db = new Gramme({
+    endpoints,
+    ...PATIENT,
+    onCall: ({operation, error}) => error && failures.push([operation, error.type]),
+  });
+  t.after(() => db.close());
+  await db.batch([db.bucket("b").op.get("k")]);
+  await assert.rejects(db.bucket("b").changes().next());
+  assert.deepEqual(failures, [
+    ["POST batch", "forbidden"],
+    ["GET changes", "forbidden"],
+  ]);
+});

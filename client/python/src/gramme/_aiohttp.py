@@ -31,7 +31,7 @@ from ._effects import (
     explain_tls,
 )
 from ._settings import Settings
-from ._urllib3 import BlockingRuntime
+from ._urllib3 import BlockingRuntime, resolve
 
 _Sessions: TypeAlias = dict[Pool, aiohttp.ClientSession]
 _GRACE_SECONDS = 0.01
@@ -175,8 +175,7 @@ class AsyncioRuntime:
         self._tasks.add(task)
         task.add_done_callback(self._tasks.discard)
 
-    def detach(self, op: Op[None]) -> None:
-        self._blocking.spawn(op)
+    detach = spawn
 
     def event(self) -> asyncio.Event:
         return asyncio.Event()
@@ -236,9 +235,9 @@ class AsyncioRuntime:
                 _INHERITED.append(sessions)
 
     def _new_session(self, pool: Pool) -> aiohttp.ClientSession:
-        limit = self._settings.connections_per_endpoint.get(pool, 0)
+        limit, tls = self._settings.connections_per_endpoint.get(pool, 0), self._settings.tls or True
         return aiohttp.ClientSession(
-            connector=_Connector(limit=0, limit_per_host=limit, ssl=self._settings.tls or True),
+            connector=_Connector(limit=0, limit_per_host=limit, ssl=tls, force_close=pool is Pool.PROBES),
             headers=self._settings.headers,
             cookie_jar=aiohttp.DummyCookieJar(),
             middlewares=(_send_once,),
@@ -262,7 +261,11 @@ class AsyncioRuntime:
             return await self._send(effect)
         if isinstance(effect, Read):
             return await cast("_Stream", effect.stream).read()
-        assert not isinstance(effect, Resolve), "only detached work resolves names"
+        if isinstance(effect, Resolve):
+            # The process may be unable to start a thread.
+            with suppress(RuntimeError, asyncio.TimeoutError):
+                return await asyncio.wait_for(asyncio.to_thread(resolve, effect), self._settings.attempt_timeout / 2)
+            return []
         if effect.until is None:
             return await asyncio.sleep(effect.seconds)
         waiter = asyncio.create_task(cast("asyncio.Event", effect.until).wait())

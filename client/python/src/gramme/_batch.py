@@ -210,7 +210,15 @@ class _Batch(Bound[M]):
 
     def _send(self, pending: list[_Operation], timeout: float | None) -> Op[None]:
         attempts = Attempts(self._core, scale=1 + len(pending) / 100, timeout=timeout)
-        return attempts.observe("POST", "/v1/batch", self._complete(attempts, pending))
+
+        def run() -> Op[None]:
+            yield from self._complete(attempts, pending)
+            if error := next((each.result.error for each in pending if each.result.error), None):
+                attempts.report(error)
+            else:
+                yield from attempts.discover()
+
+        return attempts.observe("POST", "/v1/batch", run())
 
     def _complete(self, attempts: Attempts, pending: list[_Operation]) -> Op[None]:
         kind = Kind.READ if all(each.kind is Kind.READ for each in pending) else Kind.WRITE
@@ -237,6 +245,7 @@ class _Batch(Bound[M]):
         """Sends the operations once, and returns those to send again."""
         body = b'{"operations":[' + b",".join(each.encode() for each in pending) + b"]}"
         call = Call("POST", "/v1/batch?encoding=base64&", Kind.IDEMPOTENT, {"Content-Type": "application/json"}, body)
+        call.is_batch = True
         try:
             response = yield from attempts.send(call)
         except GrammeError as error:
@@ -259,6 +268,7 @@ class _Batch(Bound[M]):
             is_unresolved = starts_over or was_skipped or (failure and failure.retryable)
             if each.path in expired_keys or (is_unresolved and last_of_key[each.path] is each):
                 unresolved.append(each)
+        attempts.on_result(pending[0].result.error if all(each.result.error for each in pending) else None)
         return unresolved
 
 

@@ -12,7 +12,7 @@ from typing import Any
 
 from ._core import Core, Sender, new_id
 from ._effects import NoResponse, Op, Pool, Response, Send, Sleep, T
-from ._endpoints import Endpoint
+from ._endpoints import WRONG_CLUSTER, Endpoint, State
 from ._errors import GrammeError, Outcome, TransportError, from_problem, least_certain
 from ._hedging import MAX_HEDGES, Latency
 from ._observer import Observer
@@ -92,6 +92,9 @@ class Attempts:
     """The start time of the last attempt, if its endpoint accepts one on any change."""
     _expired_early: float | None = None
     _excused = 0
+    _sent = -math.inf
+    _has_lost_turn = False
+    """Whether the last attempt's endpoint has failed, and was not merely late."""
     _observer: Observer | None = None
 
     def __init__(self, core: Core, scale: float = 1, timeout: float | None = None, pool: Pool = Pool.CALLS) -> None:
@@ -122,6 +125,7 @@ class Attempts:
     def _send(self, call: Call, trace: dict[str, str]) -> Op[Response]:
         core, now = self._core, monotonic()
         endpoint = self.endpoint = core.choose(self._tried, now)
+        self._sent, self._has_lost_turn = now, False
         if core.closed:
             raise GrammeError("the client is closed", "closed")
         limit = max(0.001, min(self._limit, self._deadline - now))
@@ -159,28 +163,34 @@ class Attempts:
             self._on_response(call, result, latency, now + elapsed, elapsed)
             # Even a rejected HEAD has served its purpose, and it has no problem document.
             if result.status <= 300 or result.status == 304 or call.method == "HEAD":
-                endpoint.rest, endpoint.is_reported = 0, False
+                if not call.is_batch:
+                    self.on_result(None)
                 return result
             error = _problem_in(result)
             if error.type == "wrong-cluster" and not core.settings.behind_proxy:
                 error.outcome = "none"
+            self.on_result(error)
             if error.type == "key-not-found" and call.kind is Kind.READ:
                 return result
         else:
             error = _transport_error(result)
+            endpoint.on_foreign_result(result)
         error.endpoint = endpoint.url
         if delay and call.kind is not Kind.READ and error.outcome != "none":
             self._not_before = now + delay
         is_unsent = isinstance(result, NoResponse) and not result.maybe_sent
-        self._fails_over = error.type in _NOT_SERVING or is_unsent
+        is_bypassed = endpoint.is_proxy and endpoint.state is State.BYPASSED and isinstance(result, NoResponse)
+        self._fails_over = error.type in _NOT_SERVING or is_unsent or is_bypassed
         is_only_late = delay and is_late and endpoint.responded > now
         # Calls in flight fail together, so only the first stall lengthens the rest.
         if (self._fails_over or isinstance(error, TransportError)) and not (endpoint.is_stalled or is_only_late):
             endpoint.avoid(now + elapsed, at_least=elapsed)
-            endpoint.is_stalled = is_late and len(core.endpoints) > 1
-            if not (delay and is_late):
-                core.directory.report(endpoint, error.args[0])
-            core.directory.on_failure(endpoint, is_gone=(is_unsent and not is_late) or error.status == 421)
+            endpoint.is_stalled = is_late and len(core.settings.endpoints) + len(core.directory.permitted) > 1
+            is_gone = (is_unsent and not is_late) or error.status == WRONG_CLUSTER
+            if is_gone and core.directory.reserves.get(endpoint.url) is endpoint:
+                # It must be confirmed again before it receives the token.
+                endpoint.is_usable = False
+        self._has_lost_turn |= (self._fails_over or isinstance(error, TransportError)) and not (delay and is_late)
         if is_late and isinstance(result, Response) and self.on_expired():
             raise error
         if core.hedging and delay and is_late:
@@ -193,6 +203,26 @@ class Attempts:
         elif core.hedging and error.type == "overloaded":
             core.hedging.on_overload()
         raise error
+
+    def on_result(self, error: GrammeError | None) -> None:
+        """Records whether the last attempt's node has served it. One that responds but cannot serve loses its turn."""
+        endpoint, zone = self.endpoint, self._core.settings.zone
+        endpoint.on_node_result(error)
+        if error and error.status in (503, 504) and error.type not in _NOT_SERVING:
+            # An overloaded node keeps its share of the calls, but not the whole zone's.
+            self._has_lost_turn = error.type != "overloaded" or bool(zone and endpoint.zone == zone)
+            if self._has_lost_turn and not endpoint.is_avoided(self._sent):
+                endpoint.avoid(monotonic())
+
+    def report(self, error: GrammeError) -> None:
+        """Reports a failure within a successful response as the call's error."""
+        if self._observer:
+            self._observer.on_error(error)
+
+    def discover(self, wait: float = 0) -> Op[None]:
+        """Refreshes the client's knowledge of the ring, if that is due. A long poll's wait extends the deadline."""
+        if self.endpoint.responded >= self._sent:
+            yield from self._core.discovery.refresh(self.endpoint, self._pool, self._deadline + wait)
 
     def on_expired(self) -> bool:
         """Returns whether the last attempt expired before its start time. If so, later attempts have none."""
@@ -228,7 +258,7 @@ class Attempts:
         core.since = max(core.since, int(response.headers.get("Gramme-Since", 0)))
         core.since_received = now
         endpoint.responded = now
-        core.directory.on_response(endpoint, response, now)
+        core.discovery.on_response(response)
         if endpoint.is_stalled:
             endpoint.end_stall()
         clock = response.headers.get("Gramme-Clock")
@@ -253,6 +283,10 @@ class Attempts:
         self._excused += is_excused or (is_overloaded and not core.settings.has_attempt_limit)
         if not error.retryable or self._failures - self._excused >= core.settings.max_attempts:
             return False
+        if self._has_lost_turn:
+            yield from self.discover()
+            yield from core.discovery.find_alternative(self._tried, self._pool, self._deadline)
+            core.directory.report(self.endpoint, error.args[0])
         fails_over, self._fails_over = self._fails_over, False
         at_once = fails_over and any(each.url not in self._tried for each in core.endpoints)
         seconds = max(0 if at_once else backoff(self._failures) + retry_after(error), self._not_before - monotonic())
@@ -287,6 +321,8 @@ class Call(Progress):
     """
 
     takes_timeout = True
+    is_batch = False
+    """Whether only the results in the response show that the node has served it."""
     wait: float = 0
     silence: float | None = None
     fallback_type: str | None = None
@@ -315,7 +351,10 @@ class Call(Progress):
             if self.outcome != "none" and self.kind is not Kind.IDEMPOTENT:
                 self.headers["Gramme-Repeat"] = "true"
             try:
-                return (yield from attempts.send(self))
+                response = yield from attempts.send(self)
+                if not response.stream:
+                    yield from attempts.discover(self.wait)
+                return response
             except GrammeError as failure:
                 error = failure
             except BaseException:

@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from time import monotonic
 from typing import Protocol
 
+from ._discovery import Discovery
 from ._effects import Event, Op, Pool, Response, Runtime
 from ._endpoints import Endpoint, Endpoints
 from ._errors import AuthError
@@ -74,7 +75,8 @@ class Core:
     def __init__(self, settings: Settings, runtime: Runtime) -> None:
         self.settings = settings
         self.runtime = runtime
-        self.directory = Endpoints(settings, runtime)
+        self.directory = Endpoints(settings)
+        self.discovery = Discovery(settings, runtime, self.directory)
         self.hedging = Hedging() if settings.hedging and len(settings.endpoints) > 1 else None
         self.closed = False
         self.since = 0
@@ -104,7 +106,12 @@ class Core:
         if endpoint.is_stalled and endpoint.rests_until <= now and not self.closed:
             # A time instead of a flag, because a fork or a closed event loop can lose the probe.
             endpoint.rests_until = now + self.settings.attempt_timeout + endpoint.rest
-            self.runtime.spawn(self._probe(endpoint))
+            try:
+                self.runtime.detach(self._probe(endpoint))
+            except RuntimeError:
+                # The process cannot start a thread, so a call must find out whether the stall has ended.
+                endpoint.is_stalled = False
+                endpoint.avoid(now)
         untried = [each for each in endpoints if each.url not in tried] or endpoints
         best = [each for each in untried if not each.is_avoided(now)] or [e for e in untried if not e.is_stalled]
         best = best or [each for each in endpoints if not each.is_avoided(now)]

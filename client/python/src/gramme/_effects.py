@@ -60,7 +60,9 @@ class Pool(Enum):
     LEASES = auto()
     """Renewals and releases."""
     WAITS = auto()
-    """Feeds and long polls. Only this pool has no limit."""
+    """Feeds and long polls. This pool has no limit."""
+    PROBES = auto()
+    """Each request gets a new connection."""
 
 
 @dataclass(slots=True)
@@ -135,7 +137,7 @@ class Runtime(Protocol):
     def iterate(self, source: Source[Any]) -> Any: ...
     def spawn(self, op: Op[None]) -> None: ...
     def detach(self, op: Op[None]) -> None:
-        """Like `spawn`, for work that must outlive the caller's event loop."""
+        """Like `spawn`, for a short probe that the application does not know of. A fork waits for it."""
 
     def event(self) -> Event: ...
     def scope(self) -> Hashable:

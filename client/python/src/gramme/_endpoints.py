@@ -1,28 +1,39 @@
-"""The configured endpoints and the discovered ones: rule 16 of the rules for clients. Like the core, this has no locks.
+"""The addresses that may receive a client's calls: rule 16 of the rules for clients. Like the core, this has no locks.
 
-The other members of the ring, and the addresses of a name that has several, are reserves. They get calls only while a
-configured endpoint fails, and only after a probe without the token has found the same cluster there.
+The other members of the ring, and the addresses of a name that has several, are reserves. The configured endpoints
+decide whether reserves may be used at all. `Discovery` finds and confirms them.
 """
 
 from __future__ import annotations
 
-import json
 import logging
 import math
-import re
 from collections.abc import Sequence
 from dataclasses import dataclass
+from enum import Enum, auto
 from time import monotonic
-from urllib.parse import urlsplit
 
-from ._effects import Op, Pool, Resolve, Response, Runtime, Send
-from ._errors import AuthError
+from ._effects import NoResponse, Pool, Response, Send
+from ._errors import GrammeError
 from ._settings import Settings
 
 LOG = logging.getLogger("gramme")
+WRONG_CLUSTER = 421
 _TIME_LIFETIME_SECONDS = 60
-_MIN_INTERVAL_SECONDS = 1
-_MAX_INTERVAL_SECONDS = 30
+_REFERRALS = {"draining", "region-not-serving", "not-enough-replicas"}
+"""With these, a node of the client's own cluster refers it to the other members, even through a proxy."""
+
+
+class State(Enum):
+    """What the last requests to an endpoint have shown."""
+
+    RESPONDS = auto()
+    SILENT = auto()
+    """An attempt got no response, which may concern only its connection."""
+    BYPASSED = auto()
+    """A new connection got no response either, or the node behind it cannot serve."""
+    FOREIGN = auto()
+    """It leads to another cluster."""
 
 
 @dataclass(slots=True)
@@ -32,8 +43,9 @@ class Endpoint:
     """The configured name and port, if this is one of that name's addresses."""
     is_usable: bool = True
     """False for a configured endpoint that has left the ring, and for another until a probe has confirmed it."""
-    listed_as: str | None = None
-    """The URL under which a ring has listed this configured endpoint."""
+    is_proxy: bool = False
+    """Whether this is a configured endpoint that no ring has shown to be a member."""
+    state: State = State.RESPONDS
     zone: str | None = None
     is_reported: bool = False
     """Whether its failure has been logged."""
@@ -70,132 +82,58 @@ class Endpoint:
         self.rest = min(5, max(0.1, 2 * self.rest, at_least))
         self.rests_until = now + self.rest
 
+    def on_foreign_result(self, result: Response | NoResponse) -> None:
+        """Records a result that is not from a node."""
+        if isinstance(result, Response) and self.state is not State.FOREIGN:
+            self.state = State.RESPONDS
+        elif self.state is State.RESPONDS:
+            self.state = State.SILENT
+
+    def on_node_result(self, error: GrammeError | None) -> None:
+        """Records a node's result. A node that is starting may not know its cluster yet."""
+        problem = error.type if error else None
+        if problem == "wrong-cluster":
+            self.state = State.FOREIGN
+        elif problem != "starting":
+            self.state = State.BYPASSED if problem in _REFERRALS else State.RESPONDS
+        if not (error and error.retryable):
+            self.rest, self.is_reported = 0, False
+
 
 class Endpoints:
-    def __init__(self, settings: Settings, runtime: Runtime) -> None:
-        self._settings, self._runtime = settings, runtime
-        self.configured = [Endpoint(url) for url in settings.endpoints]
+    def __init__(self, settings: Settings) -> None:
+        self._zone = settings.zone
+        self.configured = [Endpoint(url, is_proxy=True) for url in settings.endpoints]
+        self.reserves: dict[str, Endpoint] = {}
         self.identity: dict[str, str] = {"Gramme-Cluster": settings.cluster_id} if settings.cluster_id else {}
         """The header with the cluster's id, from the settings or the first ring."""
-        self._reserves: dict[str, Endpoint] = {}
-        self._members: dict[str, str] = {}
-        """The zone of each member, by its URL."""
-        self._addresses: dict[str, list[str]] = {each.url: [] for each in self.configured if _is_name(each.url)}
-        self._epoch: str | None = None
-        self._fetched = self._checked = -math.inf
-        self._check_due = -math.inf if self._addresses and settings.discovery else math.inf
+
+    @property
+    def permitted(self) -> list[Endpoint]:
+        """The reserves that the configured endpoints permit at present, whether or not they are confirmed."""
+        current = [each for each in self.configured if each.is_usable]
+        own = [each for each in current if each.state is not State.FOREIGN]
+        if current and not own:
+            return []
+        may_use_members = any(not each.is_proxy for each in own) or all(e.state is State.BYPASSED for e in current)
+        return [each for each in self.reserves.values() if each.host or may_use_members]
 
     @property
     def usable(self) -> list[Endpoint]:
-        return [each for each in (*self.configured, *self._reserves.values()) if each.is_usable] or self.configured
+        return [each for each in (*self.configured, *self.permitted) if each.is_usable] or self.configured
 
     def candidates(self, tried: Sequence[str], now: float) -> list[Endpoint]:
         """Returns the endpoints that take turns for an attempt."""
-        if now >= self._check_due:
-            # Times instead of flags, because a fork can lose the work.
-            self._checked, self._check_due = math.inf, now + _MAX_INTERVAL_SECONDS
-            self._runtime.detach(self._check())
-        if (zone := self._settings.zone) and (near := [each for each in self.usable if each.zone == zone]):
-            return near if any(each.url not in tried and not each.is_avoided(now) for each in near) else self.usable
-        if all(each.is_usable and not each.rest for each in self.configured) and len(tried) < len(self.configured):
-            return self.configured
-        return self.usable
-
-    def on_response(self, endpoint: Endpoint, response: Response, now: float) -> None:
-        epoch = response.headers.get("Gramme-Ring-Epoch", self._epoch)
-        is_serving = response.status < 400 or response.status == 404
-        if epoch != self._epoch and is_serving and now - self._fetched >= _MIN_INTERVAL_SECONDS:
-            self._fetched = now
-            self._runtime.detach(self._fetch_ring(endpoint))
-
-    def on_failure(self, endpoint: Endpoint, is_gone: bool) -> None:
-        """Brings the next check forward. A reserve whose node is gone must be confirmed again."""
-        if is_gone and self._reserves.get(endpoint.url) is endpoint:
-            endpoint.is_usable = False
-        if self._addresses or self._reserves:
-            self._check_due = min(self._check_due, self._checked + _MIN_INTERVAL_SECONDS)
+        bypassed = [each for each in self.configured if each.is_proxy and each.state is State.BYPASSED]
+        near = [each for each in self.usable if each.zone == self._zone] if self._zone else []
+        for preferred in (bypassed, near):
+            if any(each.url not in tried and not each.is_avoided(now) for each in preferred):
+                return preferred
+        are_well = all(each.is_usable and not each.rest for each in self.configured)
+        return self.configured if are_well and not near and len(tried) < len(self.configured) else self.usable
 
     def report(self, endpoint: Endpoint, reason: str) -> None:
         """Logs a failover, once until the endpoint serves a call again."""
         if not endpoint.is_reported and len(self.usable) > 1:
             endpoint.is_reported = True
             LOG.warning("failing over from %s: %s", endpoint.url, reason)
-
-    def _fetch_ring(self, source: Endpoint) -> Op[None]:
-        try:
-            headers = self._settings.authorization() | self.identity
-        except AuthError:
-            return
-        result = yield source.send("GET", "/v1/ring", headers, Pool.WAITS, self._settings.timeout)
-        if not isinstance(result, Response) or result.status != 200:
-            return
-        scheme = "https" if self._settings.tls else "http"
-        try:
-            ring = json.loads(result.body)
-            epoch, members = ring["epoch"], {f"{scheme}://{each['data']}": each["zone"] for each in ring["members"]}
-        except (ValueError, KeyError, TypeError):
-            return
-        # A node before release 0.7.0 does not send the id, and could not confirm it.
-        if cluster := result.headers.get("Gramme-Cluster"):
-            if self.identity.setdefault("Gramme-Cluster", cluster) != cluster:
-                return
-            if self._settings.discovery:
-                self._members = {url: zone for url, zone in members.items() if re.fullmatch(r"\w+://[\w.:[\]-]+", url)}
-                if self._epoch is None and self._settings.zone not in (None, *members.values()):
-                    LOG.warning(
-                        "no member is in the zone %s; gramme cluster status lists the zones", self._settings.zone
-                    )
-                self._checked, self._check_due = monotonic(), monotonic() + _MAX_INTERVAL_SECONDS
-                self._update()
-        self._epoch = epoch
-
-    def _check(self) -> Op[None]:
-        if self._settings.discovery:
-            for url in list(self._addresses):
-                parts = urlsplit(url)
-                port = parts.port or (443 if parts.scheme == "https" else 80)
-                if found := (yield Resolve(parts.hostname or "", port)):
-                    hosts = [f"[{address}]" if ":" in address else address for address in dict.fromkeys(found)]
-                    self._addresses[url] = [f"{parts.scheme}://{host}:{port}{parts.path}" for host in hosts]
-            self._update()
-        self._checked = monotonic()
-
-    def _update(self) -> None:
-        members, former = self._members, self._reserves
-        hosts: dict[str, str | None] = dict.fromkeys(members)
-        aliases = set()
-        for endpoint in self.configured:
-            addresses = self._addresses.get(endpoint.url, [])
-            urls = [endpoint.url, *addresses] if len(addresses) == 1 else [endpoint.url]
-            aliases.update(urls)
-            hosts |= dict.fromkeys(addresses, urlsplit(endpoint.url).netloc)
-            endpoint.listed_as = next((url for url in urls if url in members), endpoint.listed_as)
-            endpoint.zone = members.get(endpoint.listed_as or "")
-            has_left = endpoint.listed_as in urls and endpoint.listed_as not in members
-            if has_left and endpoint.is_usable:
-                LOG.warning("the endpoint %s has left the ring; replace it in the configuration", endpoint.url)
-            endpoint.is_usable = not has_left
-        self._reserves = reserves = {
-            url: former.get(url) or Endpoint(url, host, is_usable=False)
-            for url, host in hosts.items()
-            if url not in aliases
-        }
-        for url in former.keys() - reserves.keys():
-            self._runtime.forget(url)
-        for reserve in reserves.values():
-            reserve.zone = members.get(reserve.url)
-            if not reserve.is_usable:
-                self._runtime.detach(self._confirm(reserve))
-
-    def _confirm(self, reserve: Endpoint) -> Op[None]:
-        """Until the cluster's id is known, the only reserves are the addresses of names, and any node will do."""
-        identity = dict(self.identity)
-        result = yield reserve.send("OPTIONS", "/v1/ring", identity, Pool.WAITS, self._settings.timeout)
-        headers = result.headers if isinstance(result, Response) else {}
-        if "Gramme-Request-Id" in headers and headers.get("Gramme-Cluster") == identity.get("Gramme-Cluster"):
-            reserve.is_usable = True
-            reserve.end_stall()
-
-
-def _is_name(url: str) -> bool:
-    return not re.fullmatch(r"[\d.]+|.*:.*", urlsplit(url).hostname or "")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import math
 from collections.abc import Generator, Iterator, Mapping
 from dataclasses import dataclass
 from time import monotonic
@@ -11,11 +12,12 @@ from typing import Any, Generic
 from ._call import Attempts, Call, administer, backoff, retry_after
 from ._codecs import V
 from ._core import Core
-from ._effects import Body, Effect, Emit, Op, Read, Sleep, Source
-from ._endpoints import LOG
+from ._effects import Body, Effect, Emit, Op, Pool, Read, Sleep, Source
+from ._endpoints import LOG, Endpoint
 from ._entry import Entry
 from ._errors import GrammeError, TransportError, UnavailableError, from_problem
 from ._keys import BucketOptions
+from ._observer import Observer
 from ._wire import millis, name_in, query
 
 
@@ -65,7 +67,7 @@ class Feed(Generic[V]):
     def __init__(self, core: Core, options: BucketOptions[V], target: str, heartbeat: float, follow: bool) -> None:
         self._core, self._options, self._follow = core, options, follow
         self._target = target + query({"heartbeat": millis(heartbeat, "heartbeat")})
-        self._silence = 3 * heartbeat
+        self._heartbeat, self._silence = heartbeat, 3 * heartbeat
         self._position = ""
         self._has_opened = False
         self._failures = 0
@@ -82,7 +84,11 @@ class Feed(Generic[V]):
                     raise GrammeError("the node responded without a feed", "invalid-response")
                 self._has_opened = True
                 try:
-                    return (yield from self._read(stream))
+                    return (yield from self._read(stream, attempts.endpoint))
+                except GrammeError as error:
+                    if (hooks := self._core.settings.hooks) and not self._core.closed:
+                        Observer(hooks, "GET", self._target).fail(attempts.endpoint.url, error)
+                    raise
                 finally:
                     stream.close()
             except GrammeError as error:
@@ -97,7 +103,7 @@ class Feed(Generic[V]):
                 pause = backoff(self._failures, longest=5) + retry_after(error)
             yield Sleep(pause)
 
-    def _read(self, stream: Body) -> Generator[Effect | Emit[ChangePage[V]], Any, None]:
+    def _read(self, stream: Body, source: Endpoint) -> Generator[Effect | Emit[ChangePage[V]], Any, None]:
         """Emits the complete pages of one connection. Returns only if the feed is not to be followed."""
         lines, opened, page_count = _Lines(), monotonic(), 0
         changes: list[Change[V]] = []
@@ -118,6 +124,8 @@ class Feed(Generic[V]):
                     yield Emit([page])
                     if page.caught_up and not self._follow:
                         return
+                    # No line of a feed announces a new ring.
+                    yield from self._core.discovery.refresh(source, Pool.CALLS, math.inf, max_age=self._heartbeat)
                     if min(page.behind, monotonic() - opened) >= self._silence:
                         yield from self._leave_if_cut_off(line["silent"])
                     # A node may fail after its opening cursor every time, so that one does not reset the backoff.

@@ -50,10 +50,17 @@ class Observer:
         try:
             return (yield from op)
         except BaseException as error:
-            self._last = replace(self._last, error=error)
+            self.on_error(error)
             raise
         finally:
             self._end(self._span, self._hooks.on_call, replace(self._last, seconds=monotonic() - started))
+
+    def on_error(self, error: BaseException) -> None:
+        self._last = replace(self._last, error=error)
+
+    def fail(self, endpoint: str, error: GrammeError) -> None:
+        """Reports a failure that has no call of its own, such as that of an open feed."""
+        self._end(self._span, self._hooks.on_call, replace(self._last, endpoint=endpoint, error=error))
 
     def attempt(self, send: Callable[[dict[str, str]], Op[Response]], endpoint: Callable[[], str]) -> Op[Response]:
         """`send` receives the headers that let the node's spans join the trace."""

@@ -24,6 +24,7 @@ from ._effects import (
     Emit,
     NoResponse,
     Op,
+    Pool,
     Read,
     Resolve,
     Response,
@@ -39,6 +40,18 @@ _NO_RETRIES = urllib3.Retry(False)
 _FAILURES = (HTTPError, HTTPException, OSError)
 _SHOULD_ABANDON: ContextVar[Callable[[], bool] | None] = ContextVar("gramme-should-abandon", default=None)
 """Passes a member of the current request through urllib3."""
+_PROBES: set[threading.Thread] = set()
+
+
+def _await_probes() -> None:
+    """A child would inherit the locks that a probe holds within OpenSSL or the resolver, and hang."""
+    for thread in list(_PROBES):
+        if thread is not threading.current_thread():
+            thread.join()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(before=_await_probes)
 
 
 class _IdleConnections(queue.LifoQueue[Any]):
@@ -201,7 +214,11 @@ class BlockingRuntime:
     def spawn(self, op: Op[None]) -> None:
         threading.Thread(target=self.run, args=(op,), name="gramme-background", daemon=True).start()
 
-    detach = spawn
+    def detach(self, op: Op[None]) -> None:
+        thread = threading.Thread(target=self.run, args=(op,), name="gramme-probe", daemon=True)
+        thread.start()
+        _PROBES.difference_update([each for each in list(_PROBES) if not each.is_alive()])
+        _PROBES.add(thread)
 
     def event(self) -> threading.Event:
         return threading.Event()
@@ -235,6 +252,10 @@ class BlockingRuntime:
     def send(self, request: Send) -> Response | NoResponse:
         if self._pid != os.getpid():
             self._open()
+        if request.pool is Pool.PROBES:
+            single = _Peer(request, self._settings)
+            with single.pool:
+                return self._exchange(single, request)
         peer = self._peers.get(request.endpoint)
         peer = peer or self._peers.setdefault(request.endpoint, _Peer(request, self._settings))
         if self._is_closed:

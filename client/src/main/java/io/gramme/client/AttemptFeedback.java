@@ -16,16 +16,28 @@ record AttemptFeedback(
         RegionNodes nodes,
         Node node,
         long startNanos) {
-    /** @param response {@code null} if none came from a node */
-    void apply(@Nullable RawAnswer response, long nowNanos) {
-        if (response == null || ErrorMapper.isUnavailable(response)) {
+    /** @param received {@code null} if no response has arrived */
+    void apply(@Nullable RawAnswer received, long nowNanos) {
+        RawAnswer response =
+                received != null && call.path().equals(Paths.BATCH) ? BatchResults.asOneOutage(received) : received;
+        if (response == null
+                || ErrorMapper.detectForeignResponse(response) != null
+                || ErrorMapper.isUnavailable(response)) {
             node.onUnavailable(startNanos, nowNanos);
             nodes.onUnavailable();
-            return;
+        } else {
+            onResponse(response, nowNanos);
         }
+        nodes.onResult(node, response);
+    }
+
+    private void onResponse(RawAnswer response, long nowNanos) {
         int status = response.status();
         node.readClock(response, nowNanos);
-        if (ErrorMapper.isRetryable(status) || call.isClearOrCount()) {
+        if (ErrorMapper.cannotServe(response)) {
+            node.onUnavailable(startNanos, nowNanos);
+            nodes.onUnavailable();
+        } else if (ErrorMapper.isRetryable(status) || call.isClearOrCount()) {
             onRetryableError(response, nowNanos);
         } else {
             node.onCompleted(nowNanos - startNanos, nowNanos);
@@ -36,7 +48,6 @@ record AttemptFeedback(
         if (call.isPatch()) {
             node.onPatchResponse(ErrorMapper.mayLackQuorum(status), nowNanos);
         }
-        nodes.onEpoch(response.header("gramme-ring-epoch"));
         if (ErrorMapper.mayLackQuorum(status)) {
             requests.regions().onFailure(nodes);
         } else if (status < 300 && !call.isRead() && call.key() != null) {

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Converts the results of a batch to values and exceptions. */
 final class BatchResults {
@@ -38,6 +39,29 @@ final class BatchResults {
                 .put("outcome", hasNoEffect ? "none" : "unknown");
         byte[] body = problem.toString().getBytes(StandardCharsets.UTF_8);
         return new RawAnswer(ErrorMapper.ATTEMPT_EXPIRED, response.headers(), body);
+    }
+
+    /** Returns the response, or the failure of its first operation if the node could serve none of them. */
+    static RawAnswer asOneOutage(RawAnswer response) {
+        boolean mayHaveFailed = new String(response.body(), StandardCharsets.ISO_8859_1).contains("\"status\":50");
+        List<Json> results = mayHaveFailed ? parse(response) : List.of();
+        return results.isEmpty()
+                        || !results.stream().map(BatchResults::toResponse).allMatch(ErrorMapper::cannotServe)
+                ? response
+                : new RawAnswer(
+                        status(results.get(0)),
+                        response.headers(),
+                        results.get(0).at("problem").raw());
+    }
+
+    /** Returns the error of the first operation that has failed, or {@code null}. */
+    static @Nullable GrammeException firstError(FinalResponse response) {
+        for (Json result : parse(response.raw())) {
+            if (status(result) >= 400 && !isNotFound(result)) {
+                return exception(response.node(), result, response.earlierOutcome());
+            }
+        }
+        return null;
     }
 
     static int status(Json result) {

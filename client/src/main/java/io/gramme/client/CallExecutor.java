@@ -177,6 +177,9 @@ record CallExecutor(RequestDispatcher requests, Executor userExecutor, NearCache
 
         /** Fails the call without sending it. */
         void refuse(GrammeException reason) {
+            if (result.isDone()) {
+                return;
+            }
             endNanos = startNanos;
             if (span != null) {
                 span.end(reason);
@@ -206,8 +209,17 @@ record CallExecutor(RequestDispatcher requests, Executor userExecutor, NearCache
                 fail(error);
                 return;
             }
-            notifyListener(finalResponse == null || finalResponse.raw().status() != 404 ? "ok" : "not-found");
+            if (finalResponse != null && !calls.requests.listener().equals(ClientListener.NONE)) {
+                notifyListener(resultOf(finalResponse));
+            }
             result.complete(value);
+        }
+
+        /** A batch returns normally although its operations have failed. */
+        private static String resultOf(FinalResponse response) {
+            int status = response.raw().status();
+            GrammeException error = status == 200 ? response.errorOrNull() : null;
+            return error != null ? error.failure().type() : status == 404 ? "not-found" : "ok";
         }
 
         private void fail(Throwable error) {
@@ -233,6 +245,12 @@ record CallExecutor(RequestDispatcher requests, Executor userExecutor, NearCache
                 listener.onRequest(operation, status, Duration.ofNanos(endNanos - startNanos));
             }
         }
+    }
+
+    /** Reports a failure that has no call of its own, such as that of a feed, to the tracer and the listener. */
+    void report(String operation, byte[] bucket, GrammeException failure) {
+        userExecutor.execute(() ->
+                begin(operation, bucket, Outcome.NONE, response -> response).refuse(failure));
     }
 
     /** Returns a future with the same result that completes on the application's executor. */

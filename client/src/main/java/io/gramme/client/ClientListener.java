@@ -32,9 +32,10 @@ public interface ClientListener {
      *     {@code get}, {@code settle}, {@code put}, {@code create}, {@code compare-and-set}, {@code delete}, {@code
      *     add} or {@code keys}; for locks, {@code lock-} followed by {@code acquire}, {@code renew}, {@code release},
      *     {@code get}, {@code list} or {@code break}. An update is reported as its reads and writes, and each page or
-     *     step as one request
+     *     step as one request. A change feed reports only its failures, as {@code changes}
      * @param result {@code ok}, {@code not-found}, the {@linkplain Failure#type() failure's type} such as
-     *     {@code quorum-timeout}, or {@code failed} if a codec or resolver threw an exception
+     *     {@code quorum-timeout}, or {@code failed} if a codec or resolver threw an exception; for a batch, that of
+     *     its first failed operation
      */
     default void onRequest(String operation, String result, Duration elapsed) {}
 

@@ -64,6 +64,13 @@ record ClientSettings(
                 zone);
     }
 
+    /** Returns the address of a member, which is reached with TLS if any endpoint is. */
+    URI memberUri(String hostAndPort) {
+        boolean isSecure =
+                endpoints.stream().anyMatch(endpoint -> endpoint.getScheme().equals("https"));
+        return URI.create((isSecure ? "https://" : "http://") + hostAndPort);
+    }
+
     int maxAttempts() {
         return attemptLimit == null ? DEFAULT_ATTEMPTS : attemptLimit;
     }

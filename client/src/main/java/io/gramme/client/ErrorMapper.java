@@ -20,7 +20,9 @@ final class ErrorMapper {
     /** The status for an attempt that the node could not start by its {@code Gramme-Start-By}. */
     static final int ATTEMPT_EXPIRED = 408;
 
-    private static final int WRONG_CLUSTER = 421;
+    /** The status of a node in another cluster than the request names. */
+    static final int WRONG_CLUSTER = 421;
+
     private static final String REGION_NOT_SERVING = "region-not-serving";
 
     private ErrorMapper() {}
@@ -50,6 +52,11 @@ final class ErrorMapper {
     /** Like {@link #isUnavailable(RawAnswer)}, for a parsed failure. */
     static boolean isUnavailable(Failure failure) {
         return failure.outcome() == Outcome.NONE && isNotServing(failure.type());
+    }
+
+    /** Whether the node has responded but could not serve the request, as when it is cut off from its peers. */
+    static boolean cannotServe(RawAnswer response) {
+        return mayLackQuorum(response.status()) && !isOverloaded(response);
     }
 
     /** Whether the node shed the request. */
@@ -167,7 +174,7 @@ final class ErrorMapper {
                 contextToken == null ? null : new Context(contextToken));
     }
 
-    private static Json document(RawAnswer response) {
+    static Json document(RawAnswer response) {
         try {
             return Json.of(response.body());
         } catch (IOException e) {

@@ -253,9 +253,10 @@ final class FeedReader<K, V> {
                 && wire.nanos() - attempt.startNanos >= idleTimeoutNanos;
     }
 
-    private synchronized void retryOrEnd(Attempt attempt, GrammeException failure) {
+    /** Returns {@code false} if the attempt had already ended. */
+    private synchronized boolean retryOrEnd(Attempt attempt, GrammeException failure) {
         if (attempt != currentAttempt) {
-            return;
+            return false;
         }
         long nowNanos = wire.nanos();
         failures++;
@@ -267,10 +268,13 @@ final class FeedReader<K, V> {
         int status = failure.failure().status();
         boolean hasNewToken =
                 status == 401 && !attempt.credentials.equals(requests.settings().commonHeaders());
-        boolean rejected = status > 0 && status < 500 && status != ErrorMapper.RATE_LIMITED && !hasNewToken;
+        boolean isMisdirected = status == ErrorMapper.WRONG_CLUSTER
+                && !requests.regions().guard().leadsToAnotherCluster();
+        boolean rejected =
+                status > 0 && status < 500 && status != ErrorMapper.RATE_LIMITED && !hasNewToken && !isMisdirected;
         if (rejected || (!started && hasExceededTimeout && failures >= nodes.nodeCount())) {
             end(failure);
-            return;
+            return true;
         }
         if (started && hasExceededTimeout) {
             if (reportedFailure == null) {
@@ -284,6 +288,7 @@ final class FeedReader<K, V> {
         Duration retryAfter = failure.failure().retryAfter();
         boolean isRateLimited = status == ErrorMapper.RATE_LIMITED && retryAfter != null;
         cancelTimer = wire.after(isRateLimited ? pause.plus(retryAfter) : pause, this::connect);
+        return true;
     }
 
     private void avoid(Node node) {
@@ -314,6 +319,7 @@ final class FeedReader<K, V> {
         @Override
         public void onHead(RawAnswer head) {
             headers = head.headers();
+            nodes.onResult(node, head);
             WireException foreignFailure = ErrorMapper.detectForeignResponse(head);
             if (foreignFailure != null) {
                 onEnd(foreignFailure);
@@ -377,7 +383,9 @@ final class FeedReader<K, V> {
         }
 
         private void fail(GrammeException failure) {
-            retryOrEnd(this, failure);
+            if (retryOrEnd(this, failure)) {
+                bucket.callExecutor().report("changes", bucket.name(), failure);
+            }
             onReady.run();
         }
     }

@@ -46,9 +46,15 @@ record FinalResponse(RawAnswer raw, Outcome earlierOutcome, URI node, String pat
         return text == null ? 0 : ValueDecoder.parseVersion(text);
     }
 
-    /** Returns the error that the response reports, or {@code null} for success and for a missing key. */
+    /**
+     * Returns the error that the response reports, also within a batch, or {@code null} for success and for a missing
+     * key.
+     */
     @Nullable
     GrammeException errorOrNull() {
+        if (raw.status() == 200 && path.equals(Paths.BATCH)) {
+            return BatchResults.firstError(this);
+        }
         return raw.status() < 400 || isNotFound() ? null : exception();
     }
 

@@ -11,6 +11,9 @@ final class Node {
     private static final long FULL_DISK_AVOIDANCE_NANOS = 2_000_000_000L;
     private static final long PATCH_TRIAL_INTERVAL_NANOS = 5_000_000_000L;
 
+    /** The {@code Retry-After} of an overloaded node. */
+    private static final long OVERLOAD_AVOIDANCE_NANOS = 1_000_000_000L;
+
     /** Clocks drift apart by a few milliseconds in this time. */
     private static final long TIME_LIFETIME_NANOS = 60_000_000_000L;
 
@@ -18,6 +21,7 @@ final class Node {
     private final NodeLoad load = new NodeLoad();
     private final InFlightLimit limit;
 
+    private boolean isConfirmed;
     private int failures;
     private boolean backingOff;
     private long backoffStartNanos;
@@ -31,6 +35,7 @@ final class Node {
 
     private boolean failsPatches;
     private long nextPatchTrialNanos;
+    private long overloadedNanos;
     private long respondedNanos;
     /** The node's last {@code Gramme-Clock} or {@code Gramme-Time}, or 0 for none. */
     private long timeMillis;
@@ -38,8 +43,10 @@ final class Node {
     private long timeReceivedNanos;
     private boolean acceptsStartTimes;
 
-    Node(URI address, int maxInFlight) {
+    /** @param isConfirmed false for a discovered member, which gets no request until a probe has confirmed it */
+    Node(URI address, int maxInFlight, boolean isConfirmed) {
         this.address = address;
+        this.isConfirmed = isConfirmed;
         this.limit = new InFlightLimit(maxInFlight);
     }
 
@@ -53,7 +60,22 @@ final class Node {
 
     /** Whether the node served its last request or has responded to a probe since then. */
     synchronized boolean isUp() {
-        return !backingOff;
+        return isConfirmed && !backingOff;
+    }
+
+    synchronized boolean isConfirmed() {
+        return isConfirmed;
+    }
+
+    /** Returns whether that is a change. */
+    synchronized boolean setConfirmed(boolean confirmed) {
+        boolean changes = confirmed != isConfirmed;
+        isConfirmed = confirmed;
+        return changes;
+    }
+
+    synchronized boolean isBeingConfirmed() {
+        return isProbeInFlight && !isConfirmed;
     }
 
     /** Records that the node is draining. */
@@ -78,7 +100,7 @@ final class Node {
      */
     synchronized boolean tryBeginProbe(long nowNanos) {
         long dueNanos = load.pending() == 0 ? backoffEndNanos : backoffStartNanos + MAX_BACKOFF_NANOS;
-        boolean due = backingOff && !isProbeInFlight && nowNanos - dueNanos >= 0;
+        boolean due = !isProbeInFlight && (backingOff ? nowNanos - dueNanos >= 0 : !isConfirmed);
         if (due) {
             isProbeInFlight = true;
             load.onSend();
@@ -159,6 +181,12 @@ final class Node {
     /** Records that the node shed a request that was sent at {@code startNanos}. */
     synchronized void onOverloaded(long startNanos, long nowNanos) {
         limit.onOverloaded(startNanos, nowNanos);
+        overloadedNanos = nowNanos;
+    }
+
+    /** Whether the node has recently shed a request. It then keeps its own share, but not the whole zone's. */
+    synchronized boolean isOverloaded(long nowNanos) {
+        return overloadedNanos != 0 && nowNanos - overloadedNanos < OVERLOAD_AVOIDANCE_NANOS;
     }
 
     /** Records a retryable error that is unrelated to the node's own availability. */

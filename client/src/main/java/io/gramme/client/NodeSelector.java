@@ -55,6 +55,7 @@ final class NodeSelector {
         }
         List<Node> candidates = new ArrayList<>(owners.isEmpty() ? near : owners);
         candidates.retainAll(near);
+        candidates.removeIf(node -> node.isOverloaded(inputs.nowNanos));
         return lessLoaded(eligibleNodes(candidates, tried, Node::hasFreeSlot), inputs);
     }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,12 +24,17 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * <p>The ring is refreshed in the background, at most once a second: on first use, every 30 s, when a response carries
- * a different epoch, and when a node does not respond.
+ * a different epoch, and when a node does not respond. A discovered member gets requests only while the
+ * {@link EndpointGuard} permits it, and after a probe has confirmed it.
  */
 final class RegionNodes {
     /** The path of the ring resource. */
     static final String RING_PATH = "/v1/ring";
 
+    private static final String WRONG_CLUSTER =
+            "the endpoints lead to another cluster; correct them, or restart the application to use that cluster";
+    private static final String NO_MEMBER =
+            "no member of the region has responded and accepted the credentials; add an endpoint in that region";
     private static final long MAX_RING_AGE_NANOS = Duration.ofSeconds(30).toNanos();
     private static final long MIN_FETCH_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
@@ -37,7 +43,20 @@ final class RegionNodes {
     private final RegionRouter router;
     private final int regionIndex;
     private final Map<URI, Node> knownNodes = new LinkedHashMap<>();
+    private final EndpointGuard guard;
+
+    /** The routes if all known nodes were permitted and confirmed. */
+    private Routes listed;
+
     private volatile Routes routes;
+
+    /** The nodes that may be probed. */
+    private volatile List<Node> permitted = List.of();
+
+    /** False if none of them is confirmed. The routes then keep their former nodes, for the feeds that have started. */
+    private volatile boolean hasNodes;
+
+    private List<URI> ownEndpoints = List.of();
     private volatile @Nullable Supplier<GrammeException> refusal;
     /** Whether any node may be down or full. If not, the scan for such nodes is skipped. */
     private volatile boolean someUnavailable;
@@ -55,12 +74,17 @@ final class RegionNodes {
         this.router = router;
         this.regionIndex = regionIndex;
         this.lastFetchNanos = wire.nanos() - MAX_RING_AGE_NANOS;
+        this.guard = router.guard();
         if (settings.regions().isEmpty()) {
-            for (URI endpoint : settings.endpoints()) {
+            ownEndpoints = settings.endpoints();
+            for (URI endpoint : ownEndpoints) {
                 node(endpoint);
             }
         }
-        this.routes = new Routes(null, List.of(), List.copyOf(knownNodes.values()), List.of());
+        this.listed = new Routes(null, List.of(), List.copyOf(knownNodes.values()), List.of());
+        this.routes = listed;
+        this.permitted = listed.all;
+        this.hasNodes = !permitted.isEmpty();
     }
 
     /**
@@ -70,7 +94,7 @@ final class RegionNodes {
      */
     private record Routes(@Nullable RingView ring, List<List<Node>> owners, List<Node> all, List<Node> near) {
         List<Node> owners(@Nullable Key key) {
-            return ring == null || key == null
+            return ring == null || key == null || owners.isEmpty()
                     ? List.of()
                     : owners.get(ring.partitions().of(key));
         }
@@ -79,7 +103,8 @@ final class RegionNodes {
     private Node node(URI address) {
         Node node = knownNodes.get(address);
         if (node == null) {
-            node = new Node(address, settings.maxInFlightPerNode());
+            node = new Node(
+                    address, settings.maxInFlightPerNode(), settings.endpoints().contains(address));
             knownNodes.put(address, node);
         }
         return node;
@@ -96,7 +121,12 @@ final class RegionNodes {
     @Nullable
     GrammeException refusal() {
         Supplier<GrammeException> reason = refusal;
-        return reason == null ? null : reason.get();
+        if (reason != null || hasNodes) {
+            return reason == null ? null : reason.get();
+        }
+        return guard.leadsToAnotherCluster()
+                ? new UnavailableException(Failure.local("wrong-cluster", WRONG_CLUSTER, Outcome.NONE, true))
+                : new TransportException(Failure.local("no-answer", NO_MEMBER, Outcome.NONE, true));
     }
 
     /** Refuses requests until the next ring is adopted. */
@@ -220,6 +250,36 @@ final class RegionNodes {
         return NodeSelector.canSend(routes.all, Node::hasFreeSlot);
     }
 
+    /** Sends an attempt. A retry through a proxy avoids the client stream, which is tied to the node that failed. */
+    CompletableFuture<RawAnswer> send(Node node, RawRequest request, Duration timeout, boolean isRetry) {
+        return isRetry && guard.isProxy(node.address())
+                ? wire.exchange(node.address(), request, timeout)
+                : wire.send(node.address(), request, timeout);
+    }
+
+    /** Whether no node is up, but probes in flight may soon permit or confirm one. */
+    boolean awaitsProbes() {
+        List<Node> nodes = permitted;
+        return nodes.stream().noneMatch(Node::isUp)
+                && (guard.isChecking() || nodes.stream().anyMatch(Node::isBeingConfirmed));
+    }
+
+    /** Records what any request has shown about the ring and the node's cluster. {@code null} means no response. */
+    void onResult(Node node, @Nullable RawAnswer response) {
+        guard.onResult(node.address(), response);
+        if (response != null && response.status() == ErrorMapper.WRONG_CLUSTER) {
+            setConfirmed(node, false);
+        } else if (response != null) {
+            onEpoch(response.header("gramme-ring-epoch"));
+        }
+    }
+
+    private void setConfirmed(Node node, boolean isConfirmed) {
+        if (!settings.endpoints().contains(node.address()) && node.setConfirmed(isConfirmed)) {
+            publishRoutes();
+        }
+    }
+
     /** Requests a refresh if a response carries a different epoch. */
     void onEpoch(@Nullable String epoch) {
         RingView view = routes.ring;
@@ -300,14 +360,12 @@ final class RegionNodes {
 
     /** Refreshes the ring if that is due and a slot is free, and probes unavailable nodes. */
     void refresh() {
-        if (routes.all.isEmpty()) {
+        probeUnavailable();
+        if (!hasNodes) {
             router.queryEndpoints();
             return;
         }
         long nowNanos = wire.nanos();
-        if (someUnavailable) {
-            probeUnavailable(nowNanos);
-        }
         if (refusal != null) {
             needsRefresh = true;
         }
@@ -326,9 +384,13 @@ final class RegionNodes {
         fetchRing();
     }
 
-    private void probeUnavailable(long nowNanos) {
+    void probeUnavailable() {
+        if (!someUnavailable) {
+            return;
+        }
         someUnavailable = false;
-        for (Node node : routes.all) {
+        long nowNanos = wire.nanos();
+        for (Node node : permitted) {
             if (!node.isUp()) {
                 someUnavailable = true;
                 if (node.tryBeginProbe(nowNanos)) {
@@ -340,11 +402,24 @@ final class RegionNodes {
 
     /** Probes a node. The returned ring is ignored, because it may be stale if the node was paused. */
     private void probe(Node node) {
-        RawRequest request = RawRequest.of("GET", RING_PATH, settings.commonHeaders());
+        URI address = node.address();
+        RingView ring = routes.ring;
+        Duration timeout = settings.attemptTimeout();
         long startNanos = wire.nanos();
-        wire.send(node.address(), request, settings.attemptTimeout()).whenComplete((response, failure) -> {
-            node.endProbe();
+        CompletableFuture<? extends @Nullable RawAnswer> probe =
+                settings.endpoints().contains(address)
+                        ? wire.send(address, RawRequest.of("GET", RING_PATH, settings.commonHeaders()), timeout)
+                        : router.identity().confirm(wire, address, ring == null ? "" : ring.epoch(), timeout);
+        probe.whenComplete((response, failure) -> {
             onProbeResult(node, startNanos, response);
+            guard.onResult(address, response);
+            if (failure == null) {
+                setConfirmed(node, response != null);
+            }
+            node.endProbe();
+            if (!hasNodes) {
+                router.onFailure(this);
+            }
             notifyCapacity();
         });
     }
@@ -386,6 +461,7 @@ final class RegionNodes {
         public void accept(@Nullable RawAnswer response, @Nullable Throwable failure) {
             onFetchEnded();
             onProbeResult(node, startNanos, response);
+            onResult(node, response);
             if (response != null && ErrorMapper.detectForeignResponse(response) == null) {
                 try {
                     router.parseAndAdopt(new FinalResponse(response, Outcome.NONE, node.address(), RING_PATH));
@@ -409,6 +485,7 @@ final class RegionNodes {
      * @param endpoints the configured endpoints that are in this region
      */
     synchronized void adoptRing(RingView view, List<URI> endpoints) {
+        ownEndpoints = endpoints;
         rebuildRoutes(view, endpoints);
     }
 
@@ -416,13 +493,14 @@ final class RegionNodes {
      * Adds the addresses that another region's ring lists for this one. They are replaced with the next ring, and the
      * members of this region's own ring are kept, because the other ring may be older.
      */
-    synchronized void onListedByOtherRegion(List<String> listed, List<URI> endpoints) {
+    synchronized void onListedByOtherRegion(List<String> others, List<URI> endpoints) {
         List<URI> addresses = new ArrayList<>(endpoints);
-        for (String address : listed) {
-            addresses.add(toUri(address));
+        for (String address : others) {
+            addresses.add(settings.memberUri(address));
         }
         if (!addresses.isEmpty()) {
             needsRefresh |= routes.ring == null;
+            ownEndpoints = endpoints;
             rebuildRoutes(routes.ring, addresses);
         }
     }
@@ -430,11 +508,18 @@ final class RegionNodes {
     private void rebuildRoutes(@Nullable RingView view, List<URI> extraAddresses) {
         List<Node> members = new ArrayList<>();
         List<Node> near = new ArrayList<>();
+        Set<Node> current = new LinkedHashSet<>();
         List<List<Node>> ownersByPartition = new ArrayList<>();
         if (view != null) {
             for (RingView.RingMember member : view.members()) {
-                Node node = node(toUri(member.data()));
+                Node node = node(settings.memberUri(member.data()));
                 members.add(node);
+                // A restored copy lists the original's address for a member that it has never seen.
+                if (node.isConfirmed() || !member.state().equals("unknown")) {
+                    current.add(node);
+                } else {
+                    needsRefresh = true;
+                }
                 if (!settings.zone().isEmpty() && settings.zone().equals(member.zone())) {
                     near.add(node);
                 }
@@ -447,16 +532,40 @@ final class RegionNodes {
                 ownersByPartition.add(nodes);
             }
         }
-        Set<Node> current = new LinkedHashSet<>(members);
         for (URI extraAddress : extraAddresses) {
             current.add(node(extraAddress));
         }
         knownNodes.values().retainAll(current);
-        routes = new Routes(view, ownersByPartition, List.copyOf(current), near);
+        listed = new Routes(view, ownersByPartition, List.copyOf(current), near);
+        publishRoutes();
         refusal = null;
     }
 
-    private URI toUri(String hostAndPort) {
-        return URI.create(settings.endpoints().get(0).getScheme() + "://" + hostAndPort);
+    /** Applies the guard's current decision, and probes the members that it newly permits. */
+    void reroute() {
+        publishRoutes();
+        probeUnavailable();
+    }
+
+    private synchronized void publishRoutes() {
+        boolean permitsMembers = guard.permitsMembers(ownEndpoints);
+        List<Node> nodes = new ArrayList<>();
+        for (Node node : listed.all) {
+            if (ownEndpoints.contains(node.address()) || (permitsMembers && guard.keepsEncryption(node.address()))) {
+                nodes.add(node);
+            }
+            if (node.isUp() && guard.isBypassed(node.address())) {
+                // Only a probe can end the bypass, and only a node that is avoided gets probes.
+                node.onSlowAttempt(wire.nanos(), wire.nanos());
+            }
+        }
+        List<Node> confirmed = nodes.stream().filter(Node::isConfirmed).toList();
+        List<Node> all = confirmed.isEmpty() ? routes.all : confirmed;
+        routes = permitsMembers
+                ? new Routes(listed.ring, listed.owners, all, listed.near)
+                : new Routes(listed.ring, List.of(), all, List.of());
+        permitted = nodes;
+        hasNodes = !confirmed.isEmpty();
+        someUnavailable = true;
     }
 }

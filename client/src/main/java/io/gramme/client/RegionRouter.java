@@ -37,6 +37,7 @@ final class RegionRouter implements NodeNews {
     private final ClusterIdentity identity;
     private final List<RegionNodes> regions = new ArrayList<>();
     private final EndpointRegions endpoints;
+    private final EndpointGuard guard;
     private final @Nullable Failover failover;
     private final Set<BiConsumer<String, String>> listeners = new CopyOnWriteArraySet<>();
 
@@ -53,6 +54,7 @@ final class RegionRouter implements NodeNews {
         this.settings = settings;
         this.wire = wire;
         this.endpoints = new EndpointRegions(settings.endpoints());
+        this.guard = new EndpointGuard(settings, wire, identity, this::reroute);
         this.lastQueryNanos = wire.nanos() - MIN_QUERY_INTERVAL_NANOS;
         List<String> names = settings.regions();
         for (int i = 0; i < Math.max(1, names.size()); i++) {
@@ -68,6 +70,20 @@ final class RegionRouter implements NodeNews {
     /** Returns the nodes of the region in use. */
     RegionNodes nodes() {
         return active;
+    }
+
+    EndpointGuard guard() {
+        return guard;
+    }
+
+    ClusterIdentity identity() {
+        return identity;
+    }
+
+    private void reroute() {
+        for (RegionNodes nodes : regions) {
+            nodes.reroute();
+        }
     }
 
     /** Returns the name of the region in use, or {@code null} if it is neither configured nor known yet. */
@@ -129,7 +145,9 @@ final class RegionRouter implements NodeNews {
         listeners.forEach(listener -> listener.accept(from, name(next)));
     }
 
+    /** Returns the confirmed nodes of a region, and tries to confirm the others. */
     List<URI> addresses(int regionIndex) {
+        regions.get(regionIndex).probeUnavailable();
         return regions.get(regionIndex).addresses();
     }
 
@@ -167,7 +185,21 @@ final class RegionRouter implements NodeNews {
     }
 
     /** Returns the endpoints that should be queried for their region. */
-    private synchronized List<URI> adoptRing(URI from, RingView ring) {
+    private List<URI> adoptRing(URI from, RingView ring) {
+        RingView known = active.ring();
+        // The node behind a proxy may have left the ring, and then receives no newer ones.
+        if (known != null && guard.isProxy(from) && ring.region().equals(known.region()) && ring.precedes(known)) {
+            return List.of();
+        }
+        List<URI> toQuery = distribute(from, ring);
+        guard.onRing(ring.regions().stream()
+                .flatMap(region -> region.endpoints().stream())
+                .map(settings::memberUri)
+                .toList());
+        return toQuery;
+    }
+
+    private synchronized List<URI> distribute(URI from, RingView ring) {
         endpoints.onRing(from, ring);
         if (!settings.regions().isEmpty()) {
             for (RegionNodes nodes : regions) {
@@ -199,7 +231,7 @@ final class RegionRouter implements NodeNews {
         if (region.id() == ring.localRegion().id()) {
             nodes.adoptRing(ring, endpoints.endpointsIn(region, ring));
         } else {
-            nodes.onListedByOtherRegion(region.endpoints(), endpoints.endpointsIn(region, ring));
+            nodes.onListedByOtherRegion(ring.seenEndpoints(region), endpoints.endpointsIn(region, ring));
         }
     }
 
@@ -316,6 +348,7 @@ final class RegionRouter implements NodeNews {
     private void fetchRing(URI node, BiConsumer<@Nullable RawAnswer, @Nullable Throwable> callback) {
         RawRequest request = RawRequest.of("GET", RegionNodes.RING_PATH, settings.commonHeaders());
         wire.send(node, request, settings.requestTimeout()).whenComplete((raw, failure) -> {
+            guard.onResult(node, raw);
             Throwable error = raw == null ? failure : ErrorMapper.detectForeignResponse(raw);
             if (raw == null || error != null) {
                 callback.accept(null, error);

@@ -169,6 +169,13 @@ final class RequestExecution {
             onRefused(nodes, refusal, remainingMillis);
             return;
         }
+        // An eighth of the time is kept for the endpoints, in case the members are unreachable.
+        if (sentCount > 0
+                && 8 * remainingMillis > requests.settings().requestTimeout().toMillis()
+                && nodes.awaitsProbes()) {
+            pauseForDiscovery(nodes);
+            return;
+        }
         Node node = reserve(nodes);
         if (node == null) {
             enqueue();
@@ -182,17 +189,21 @@ final class RequestExecution {
      */
     private void onRefused(RegionNodes nodes, GrammeException refusal, long remainingMillis) {
         if (refusal.retryable() && remainingMillis > DISCOVERY_PAUSE.toMillis()) {
-            state = State.PAUSED;
-            cancelWait = requests.wire().after(DISCOVERY_PAUSE, () -> {
-                nodes.refresh();
-                onPauseEnded();
-            });
+            pauseForDiscovery(nodes);
             return;
         }
         requests.regions().onFailure(nodes);
         // After an attempt, its failure describes the request's outcome better.
         lastFailure = sentCount == 0 ? refusal : lastFailure;
         giveUp();
+    }
+
+    private void pauseForDiscovery(RegionNodes nodes) {
+        state = State.PAUSED;
+        cancelWait = requests.wire().after(DISCOVERY_PAUSE, () -> {
+            nodes.refresh();
+            onPauseEnded();
+        });
     }
 
     private Set<Node> avoidedNodes(RegionNodes nodes) {
@@ -254,11 +265,11 @@ final class RequestExecution {
             startTimeout(attempt, timeout, remainingMillis);
         }
         headers = startTimes.add(attempt, headers, deadlineNanos, sentCount < maxAttempts);
-        requests.wire()
-                .send(
-                        node.address(),
+        nodes.send(
+                        node,
                         callToSend.toRequest(remainingMillis, headers),
-                        Duration.ofMillis(remainingMillis))
+                        Duration.ofMillis(remainingMillis),
+                        sentCount > 1)
                 .whenComplete(attempt);
     }
 
@@ -332,6 +343,7 @@ final class RequestExecution {
         attempt.phase = Attempt.Phase.LATE;
         attempt.node.onSlowAttempt(attempt.startNanos, requests.wire().nanos());
         attempt.nodes.onUnavailable();
+        attempt.nodes.onResult(attempt.node, null);
         if (needsRetry()) {
             retry(ATTEMPT_TIMEOUT, false);
         }
@@ -349,7 +361,7 @@ final class RequestExecution {
             attempt.span.end(status, failure);
         }
         new AttemptFeedback(requests, call, kind, attempt.nodes, attempt.node, attempt.startNanos)
-                .apply(response, nowNanos);
+                .apply(received, nowNanos);
         // If no time is left to repeat a batch, each operation keeps its own result.
         boolean mayRepeatBatch = call.path().equals(Paths.BATCH) && remainingMillis() > elapsed.toMillis();
         handleResult(

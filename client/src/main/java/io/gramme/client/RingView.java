@@ -68,7 +68,7 @@ public record RingView(
             List<String> endpoints,
             @Nullable Duration lag) {}
 
-    private record Regions(RingRegion local, List<RingRegion> all, boolean canServe) {}
+    private record Regions(RingRegion local, List<RingRegion> all, boolean canServe, List<String> unseen) {}
 
     /** Returns the name of the reporting node's region. */
     public String region() {
@@ -98,6 +98,25 @@ public record RingView(
     boolean canServe() {
         Regions stored = extras.get(REGIONS, Regions.class);
         return stored == null || stored.canServe;
+    }
+
+    /** Returns the endpoints of another region, without the members that the reporting node has never seen. */
+    List<String> seenEndpoints(RingRegion region) {
+        Regions stored = extras.get(REGIONS, Regions.class);
+        return region.endpoints().stream()
+                .filter(endpoint -> stored == null || !stored.unseen.contains(endpoint))
+                .toList();
+    }
+
+    /** An epoch is a term, a dot and a number. One of the first term has only the number. */
+    static long termOf(String epoch) {
+        return epoch.matches("\\d{1,18}\\.\\d+") ? Long.parseLong(epoch.substring(0, epoch.indexOf('.'))) : 1;
+    }
+
+    /** Whether this is an earlier ring of the same term. */
+    boolean precedes(RingView other) {
+        int order = Integer.compare(epoch.length(), other.epoch.length());
+        return termOf(epoch) == termOf(other.epoch) && (order == 0 ? epoch.compareTo(other.epoch) : order) < 0;
     }
 
     /** Returns the owners of a key in the reporting node's region, in the order of its replica set. */
@@ -162,7 +181,11 @@ public record RingView(
         }
         boolean canServe =
                 local.state().equals(SERVING) && hasQuorum(json.at("members").items(), local.n());
-        return Extras.NONE.with(REGIONS, new Regions(local, List.copyOf(regions), canServe));
+        List<String> unseen = json.at("remoteMembers").items().stream()
+                .filter(member -> member.at("state").text("").equals("unknown"))
+                .map(member -> member.at("data").text(""))
+                .toList();
+        return Extras.NONE.with(REGIONS, new Regions(local, List.copyOf(regions), canServe, unseen));
     }
 
     private static RingRegion region(Json entry) {

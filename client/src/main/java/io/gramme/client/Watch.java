@@ -147,7 +147,12 @@ public final class Watch implements AutoCloseable {
         if (closedMeanwhile) {
             poll.cancel(false);
         }
-        poll.whenComplete((raw, failure) -> onPollEnded(node, raw, failure, nextPollNanos));
+        poll.whenComplete((raw, failure) -> {
+            if (!isClosed()) {
+                nodes.onResult(node, raw);
+            }
+            onPollEnded(node, raw, failure, nextPollNanos);
+        });
     }
 
     /** @param nextPollNanos the earliest time for the next poll if nothing has changed */
@@ -198,7 +203,7 @@ public final class Watch implements AutoCloseable {
     }
 
     private void onFailed(@Nullable Node node, GrammeException failure) {
-        requests.regions().onFailure(requests.nodes());
+        requests.nodes().onUnavailable();
         boolean rejected = !failure.retryable();
         boolean shouldReport;
         synchronized (this) {

@@ -25,6 +25,32 @@ class ClientListenerTest {
         return ScriptedResult.response(1, 200, Map.of("gramme-request-id", "q"), "x");
     }
 
+    @Test
+    void aBatchIsReportedWithTheFailureOfItsOperations() {
+        String results =
+                "{'results':[{'status':404,'problem':{'type':'x/key-not-found'}},{'status':403,'problem':{'type':'x/forbidden'}}]}";
+        ScriptedCluster cluster = ScriptedCluster.blocking(ScriptedCluster.ok(results.replace('\'', '"')));
+        Batch batch = cluster.client.batch();
+        batch.get(cluster.bucket, "absent");
+        batch.get(cluster.bucket, "secret");
+        cluster.wire.run(batch.send());
+        assertThat(cluster.listenerEvents).containsExactly("batch forbidden");
+    }
+
+    @Test
+    void anErrorLineOfAFeedIsReported() {
+        List<String> events = new ArrayList<>();
+        FeedCluster cluster = new FeedCluster(builder -> builder.listener(new ClientListener() {
+            @Override
+            public void onRequest(String operation, String result, Duration elapsed) {
+                events.add(operation + " " + result);
+            }
+        }));
+        new FeedReader<>(cluster.bucket.async(), From.now(), ChangeOptions.defaults(), () -> {}).start();
+        cluster.lastResponse().send("{\"type\":\"error\",\"problem\":" + FeedCluster.problem(503, "draining") + "}\n");
+        assertThat(events).containsExactly("changes draining");
+    }
+
     /** For example, a listener whose library is missing. */
     @Test
     void aFailingListenerAffectsNeitherResponsesNorOtherListeners() {

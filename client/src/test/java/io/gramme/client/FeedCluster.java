@@ -21,8 +21,10 @@ import java.util.function.UnaryOperator;
 final class FeedCluster implements Wire {
     private static final Map<String, String> HEADERS = Map.of("gramme-request-id", "q1");
     private static final String RING = """
-            {"epoch":"1","partitions":16,"rows":[%s[0,1,2]],"members":[{"index":0,"data":"127.0.0.1:7070"},
-             {"index":1,"data":"127.0.0.1:7071"},{"index":2,"data":"127.0.0.1:7072"}]}""".formatted("[0,1,2],".repeat(15));
+            {"epoch":"1","partitions":16,"rows":[%s[0,1,2]],"members":[
+             {"index":0,"state":"alive","data":"127.0.0.1:7070"},
+             {"index":1,"state":"alive","data":"127.0.0.1:7071"},
+             {"index":2,"state":"alive","data":"127.0.0.1:7072"}]}""".formatted("[0,1,2],".repeat(15));
 
     /** Responds to the requests for anything but a feed or the ring. */
     Function<RawRequest, ScriptedResult> onRequest = request -> ScriptedResult.refused();

@@ -112,9 +112,9 @@ class ItemsTest {
 
     @Test
     void routesToOwnersAndRetriesAWriteWithTheSameIdempotencyKey() {
-        ScriptedCluster cluster = new ScriptedCluster(ok("v"));
+        ScriptedCluster cluster = new ScriptedCluster(ScriptedResult.response(5, 200, Map.of(), "v"));
         AsyncItems<String, String> room = cluster.collection.async();
-        cluster.wire.run(room.get("loads the ring")).join();
+        cluster.wire.run(room.get("loads the ring, and confirms the members")).join();
         cluster.wire.sent.clear();
         for (int i = 0; i < 10; i++) {
             cluster.responses.addAll(List.of(ok("v"), ok("{\"items\":[]}")));

@@ -146,7 +146,7 @@ class OverloadTest {
 
     private static ScriptedResult ringOf(int nodes) {
         List<String> members = IntStream.range(0, nodes)
-                .mapToObj(i -> "{\"index\":%d,\"data\":\"127.0.0.1:%d\"}".formatted(i, 7070 + i))
+                .mapToObj(i -> "{\"index\":%d,\"state\":\"alive\",\"data\":\"127.0.0.1:%d\"}".formatted(i, 7070 + i))
                 .toList();
         return ScriptedCluster.ok("{\"epoch\":\"%d\",\"partitions\":16,\"rows\":%s,\"members\":%s}"
                 .formatted(nodes, Collections.nCopies(16, List.of(0)), members));

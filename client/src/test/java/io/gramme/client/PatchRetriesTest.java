@@ -161,12 +161,14 @@ class PatchRetriesTest {
         CompletableFuture<Void> pause = new CompletableFuture<>();
         cluster.wire.after(Duration.ofSeconds(6), () -> pause.complete(null));
         cluster.wire.run(pause);
+        // The owner responds to a probe meanwhile.
+        add(ScriptedResult.response(5, 200, Map.of(), "1"));
         cluster.wire.run(CompletableFuture.allOf(startAdd(COUNT_ONE), startAdd(COUNT_ONE)));
         add(COUNT_ONE);
 
         assertThat(cluster.wire.dataRequests())
                 .extracting(sent -> sent.node().getPort())
-                .containsExactly(7072, 7073, 7073, 7072, 7073, 7072);
+                .containsExactly(7072, 7073, 7073, 7073, 7072, 7073, 7072);
     }
 
     @Test

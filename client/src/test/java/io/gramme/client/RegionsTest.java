@@ -70,7 +70,8 @@ class RegionsTest {
         assertThat(cluster.readFor(ofSeconds(5))).isEqualTo("eu");
         assertThat(cluster.feeds.wire.sent)
                 .filteredOn(RegionCluster::isRingRequest)
-                .hasSize(1);
+                .as("one for the ring, and two to confirm each of the other members")
+                .hasSize(5);
         assertThat(cluster.feeds.wire.pendingTimers()).isZero();
     }
 

@@ -450,13 +450,13 @@ class RequestDispatcherTest {
                 .mapToObj(p -> "[" + p % 4 + "," + (p + 1) % 4 + "]")
                 .collect(Collectors.joining(","));
         String members = IntStream.range(0, 4)
-                .mapToObj(i -> "{\"index\":" + i + ",\"name\":\"n" + i + "\",\"data\":\"127.0.0.1:" + port(i) + "\"}")
+                .mapToObj(i -> "{\"index\":" + i + ",\"state\":\"alive\",\"data\":\"127.0.0.1:" + port(i) + "\"}")
                 .collect(Collectors.joining(","));
         String ring = "{\"epoch\":\"3\",\"partitions\":16,\"members\":[" + members + "],\"rows\":[" + rows + "]}";
         boolean[] ownersFail = {false};
         VirtualWire wire = new VirtualWire(attempt -> {
             if (attempt.request().target().startsWith("/v1/ring")) {
-                return ScriptedResult.response(1, 200, Map.of(), ring);
+                return ScriptedResult.response(0, 200, Map.of(), ring);
             }
             return ownersFail[0] && isOwner(attempt)
                     ? ScriptedResult.refused()

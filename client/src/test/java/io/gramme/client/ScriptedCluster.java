@@ -15,8 +15,10 @@ final class ScriptedCluster {
     /** Every partition is owned by the nodes on the ports 7072 and 7073. */
     private static final String RING = """
             {"epoch":"1","partitions":16,"rows":[%s[2,3]],"members":[
-             {"index":0,"data":"127.0.0.1:7070"},{"index":1,"data":"127.0.0.1:7071","zone":"b"},
-             {"index":2,"data":"127.0.0.1:7072"},{"index":3,"data":"127.0.0.1:7073","zone":"b"}]}""".formatted("[2,3],".repeat(15));
+             {"index":0,"state":"alive","data":"127.0.0.1:7070"},
+             {"index":1,"state":"alive","data":"127.0.0.1:7071","zone":"b"},
+             {"index":2,"state":"alive","data":"127.0.0.1:7072"},
+             {"index":3,"state":"alive","data":"127.0.0.1:7073","zone":"b"}]}""".formatted("[2,3],".repeat(15));
 
     final Queue<ScriptedResult> responses = new ArrayDeque<>();
     /** The operation and result of each request, as reported to a listener. */

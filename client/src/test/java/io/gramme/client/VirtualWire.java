@@ -59,6 +59,10 @@ final class VirtualWire implements Wire {
 
     private record Timer(long at, long sequence, Runnable task) {}
 
+    /** The key in {@link #addresses} for those of the client's own machine. */
+    static final String THIS_MACHINE = "";
+
+    final Map<String, List<String>> addresses = new HashMap<>();
     final List<SentRequest> sent = new ArrayList<>();
     private final PriorityQueue<Timer> timers =
             new PriorityQueue<>(Comparator.comparingLong(Timer::at).thenComparingLong(Timer::sequence));
@@ -137,6 +141,16 @@ final class VirtualWire implements Wire {
     /** Timers that have neither run nor been cancelled. */
     int pendingTimers() {
         return timers.size();
+    }
+
+    @Override
+    public CompletableFuture<List<String>> resolve(String host) {
+        return CompletableFuture.completedFuture(addresses.getOrDefault(host, List.of()));
+    }
+
+    @Override
+    public List<String> ownAddresses() {
+        return addresses.getOrDefault(THIS_MACHINE, List.of());
     }
 
     @Override

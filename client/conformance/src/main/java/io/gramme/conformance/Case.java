@@ -41,6 +41,7 @@ record Case(JsonNode definition, boolean isDirect) {
     boolean needsProxy() {
         return definition.has("tls")
                 || definition.has("refusing")
+                || definition.has("balancer")
                 || definition.path("steps").valueStream().anyMatch(step -> step.has("fault") || step.has("requests"));
     }
 }

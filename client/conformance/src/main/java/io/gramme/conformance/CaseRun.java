@@ -95,7 +95,7 @@ final class CaseRun {
         }
         List<String> authorities = testCase.isDirect()
                 ? proxy.nodes.addresses().stream().map(URI::getAuthority).toList()
-                : proxy.authorities();
+                : testCase.definition().has("balancer") ? List.of(proxy.balancer()) : proxy.authorities();
         ArrayNode endpoints = settings.putArray("endpoints");
         authorities
                 .subList(0, testCase.definition().path("endpoints").asInt(authorities.size()))
@@ -264,12 +264,13 @@ final class CaseRun {
                 "synced",
                 state.path("synced").asBoolean() || page.path("synced").asBoolean());
         state.set("cursor", page.path("cursor"));
-        state.put("connections", recorded("^GET /v1/changes").size());
+        state.put("connections", recorded("^GET /v1/changes", Messages.object()).size());
         return Messages.object().set("ok", state.deepCopy());
     }
 
-    private List<ObjectNode> recorded(String regex) {
+    private List<ObjectNode> recorded(String regex, JsonNode step) {
         return proxy.requests.stream()
+                .filter(request -> step.path("node").asInt(request.node()) == request.node())
                 .filter(request -> request.matches(regex))
                 .map(Request::describe)
                 .toList();
@@ -277,8 +278,8 @@ final class CaseRun {
 
     private void checkRequests(String regex, JsonNode step) {
         int atLeast = step.path("atLeast").asInt(1);
-        Await.until("too few requests", patience, () -> recorded(regex).size() >= atLeast ? "" : regex);
-        List<ObjectNode> requests = recorded(regex);
+        Await.until("too few requests", patience, () -> recorded(regex, step).size() >= atLeast ? "" : regex);
+        List<ObjectNode> requests = recorded(regex, step);
         require(requests.size() <= step.path("atMost").asInt(Integer.MAX_VALUE), requests.size() + " requests");
         for (JsonNode field : step.path("same")) {
             List<JsonNode> values = distinctValues(requests, field);

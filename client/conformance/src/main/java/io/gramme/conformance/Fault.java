@@ -46,6 +46,7 @@ final class Fault {
     synchronized boolean claim(Request request, String line) {
         boolean applies = remaining > 0
                 && request.matches(step.path("to").asText())
+                && (step.has("ring") || !request.isForRingOrStream())
                 && step.path("node").asInt(request.node()) == request.node()
                 && step.has("line") != line.isEmpty()
                 && Pattern.compile(step.path("line").asText()).matcher(line).find()

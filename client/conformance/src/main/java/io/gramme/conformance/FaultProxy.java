@@ -18,7 +18,10 @@ import java.util.concurrent.Executors;
 import javax.net.ServerSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/** One loopback port in front of each node, which records the requests of one case and applies its faults. Thread-safe. */
+/**
+ * One loopback port in front of each node, which records the requests of one case and applies its faults. A further
+ * port, which the ring does not list, stands for a load balancer in front of the first node. Thread-safe.
+ */
 final class FaultProxy implements AutoCloseable {
     private static final int BACKLOG = 256;
 
@@ -34,7 +37,7 @@ final class FaultProxy implements AutoCloseable {
     FaultProxy(Nodes nodes, ServerSocketFactory sockets, int refusing) throws IOException {
         this.nodes = nodes;
         InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
-        for (int i = 0; i < nodes.addresses().size(); i++) {
+        for (int i = 0; i <= nodes.addresses().size(); i++) {
             int node = i;
             if (node < refusing) {
                 // A socket that is bound without listening keeps other programs from taking the port.
@@ -50,7 +53,11 @@ final class FaultProxy implements AutoCloseable {
     }
 
     List<String> authorities() {
-        return authorities;
+        return authorities.subList(0, nodes.addresses().size());
+    }
+
+    String balancer() {
+        return authorities.get(nodes.addresses().size());
     }
 
     private void accept(int node, ServerSocket listener) {

@@ -87,6 +87,7 @@ public final class JavaDriver {
                 .requestTimeout(Duration.ofMillis(call.path("timeoutMillis").asLong()))
                 .attemptTimeout(
                         Duration.ofMillis(call.path("attemptTimeoutMillis").asLong()))
+                .zone(call.path("zone").asText())
                 .hedging(call.path("hedging").asBoolean());
         call.path("endpoints").forEach(endpoint -> builder.endpoint(endpoint.asText()));
         if (call.has("tokenFile")) {

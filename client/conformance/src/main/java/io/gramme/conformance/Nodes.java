@@ -65,7 +65,8 @@ final class Nodes {
 
     /** Sends the request once. The caller closes the body of the response. */
     HttpResponse<InputStream> forward(Request request) throws IOException, InterruptedException {
-        URI uri = URI.create("http://" + addresses.get(request.node()).getAuthority() + request.target());
+        URI node = addresses.get(request.node() % addresses.size());
+        URI uri = URI.create("http://" + node.getAuthority() + request.target());
         HttpRequest.Builder builder = HttpRequest.newBuilder(uri)
                 .method(request.method(), HttpRequest.BodyPublishers.ofString(request.body(), ISO_8859_1));
         request.headers().forEach((name, value) -> {

@@ -22,12 +22,9 @@ record ProxyExchange(FaultProxy proxy, Request request, OutputStream out) {
     private record Response(int status, Map<String, String> headers, String body) {}
 
     void run() throws IOException, InterruptedException {
-        if (request.matches("^GET /v1/(ring|stream)")) {
-            // Without its Upgrade header, the request for a client stream is refused, so the Java SDK uses HTTP.
-            write(withProxyAddresses(fetch(request)));
-            return;
+        if (!request.isForRingOrStream()) {
+            proxy.requests.add(request);
         }
-        proxy.requests.add(request);
         Fault fault = proxy.claim(request, "");
         if (fault == null) {
             relay();
@@ -142,14 +139,16 @@ record ProxyExchange(FaultProxy proxy, Request request, OutputStream out) {
         return new Response(ring.status, ring.headers, body);
     }
 
+    /** Without its Upgrade header, the request for a client stream is refused, so the Java SDK uses HTTP. */
     private Response fetch(Request upstream) throws IOException, InterruptedException {
         return readFully(proxy.nodes.forward(upstream));
     }
 
-    private static Response readFully(HttpResponse<InputStream> response) throws IOException {
+    private Response readFully(HttpResponse<InputStream> response) throws IOException {
         try (InputStream body = response.body()) {
-            return new Response(
+            Response read = new Response(
                     response.statusCode(), Nodes.headersOf(response), new String(body.readAllBytes(), ISO_8859_1));
+            return request.isForRingOrStream() ? withProxyAddresses(read) : read;
         }
     }
 

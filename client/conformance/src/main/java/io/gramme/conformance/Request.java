@@ -70,6 +70,11 @@ record Request(int node, String method, String target, Map<String, String> heade
         return Pattern.compile(regex).matcher(method + " " + target).find();
     }
 
+    /** Whether a client sends this at times of its own choice, so that most cases must not depend on it. */
+    boolean isForRingOrStream() {
+        return matches("^GET /v1/(ring|stream)");
+    }
+
     Request toNode(int other) {
         return new Request(other, method, target, headers, body);
     }

@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.security.GeneralSecurityException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLParameters;
@@ -39,9 +40,7 @@ final class Connector {
     Connection open(URI node) throws IOException {
         requireOpen();
         Authority authority = Authority.of(node);
-        String host = authority.host().startsWith("[")
-                ? authority.host().substring(1, authority.host().length() - 1)
-                : authority.host();
+        String host = withoutBrackets(authority.host());
         IOException lastFailure = new UnknownHostException("cannot resolve the host name " + host);
         for (String address : resolver.addresses(host)) {
             // Bypass any SOCKS proxy (-DsocksProxyHost), which is meant for external traffic.
@@ -66,6 +65,15 @@ final class Connector {
             return "https".equalsIgnoreCase(node.getScheme()) ? startTls(tcp, authority.port()) : tcp;
         }
         throw lastFailure;
+    }
+
+    /** Returns the addresses of a host as it appears in a URI. May block. */
+    List<String> addresses(String host) {
+        return resolver.addresses(withoutBrackets(host));
+    }
+
+    private static String withoutBrackets(String host) {
+        return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
     }
 
     private void requireOpen() throws IOException {

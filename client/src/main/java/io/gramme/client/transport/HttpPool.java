@@ -138,7 +138,8 @@ final class HttpPool {
 
     private void executeUntilQueueEmpty(Exchange first) {
         for (Exchange next = first; next != null; next = nextQueued()) {
-            execute(next, false);
+            // The result of a probe must concern the address, and not an idle connection that has since broken.
+            execute(next, next.request.method().equals("OPTIONS"));
         }
     }
 

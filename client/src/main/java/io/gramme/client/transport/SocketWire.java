@@ -4,9 +4,12 @@ import io.gramme.client.tls.ClientTls;
 import java.io.IOException;
 import java.lang.ref.Cleaner;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -126,6 +129,23 @@ public final class SocketWire implements Wire {
     public void prepare(URI node, Map<String, String> headers) {
         pools.poolFor(node).open(headers);
         pools.tryExecute(new RequestIds.WarmUp());
+    }
+
+    @Override
+    public CompletableFuture<List<String>> resolve(String host) {
+        return CompletableFuture.supplyAsync(() -> pools.connector().addresses(host), pools);
+    }
+
+    @Override
+    public List<String> ownAddresses() {
+        try {
+            return NetworkInterface.networkInterfaces()
+                    .flatMap(NetworkInterface::inetAddresses)
+                    .map(InetAddress::getHostAddress)
+                    .toList();
+        } catch (SocketException e) {
+            return List.of();
+        }
     }
 
     @Override

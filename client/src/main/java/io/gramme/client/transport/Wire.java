@@ -2,6 +2,7 @@ package io.gramme.client.transport;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -36,6 +37,16 @@ public interface Wire extends AutoCloseable {
      * @param headers the headers common to all requests
      */
     default void prepare(URI node, Map<String, String> headers) {}
+
+    /** Looks up the IP addresses of a host, without blocking. There are none if the lookup fails. */
+    default CompletableFuture<List<String>> resolve(String host) {
+        return CompletableFuture.completedFuture(List.of());
+    }
+
+    /** Returns the IP addresses of this machine. */
+    default List<String> ownAddresses() {
+        return List.of();
+    }
 
     /** Sets the listener for events that nodes push, if the transport supports them. */
     default void hear(NodeNews listener) {}

@@ -1,0 +1,110 @@
+package io.gramme.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.client.VirtualWire.ScriptedResult;
+import io.gramme.client.VirtualWire.SentRequest;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Which addresses receive requests. The conformance suite has the rules that need no other machine. */
+class EndpointGuardTest {
+    private static final String RING = """
+            {"cluster":"ours","epoch":"1","partitions":16,"rows":[%s[1]],"members":[
+             {"index":0,"state":"alive","data":"n1:7070"},{"index":1,"state":"alive","data":"n2:7070"}]}""".formatted("[1],".repeat(15));
+
+    private final Map<String, ScriptedResult> faultsByHost = new HashMap<>();
+    private final VirtualWire wire = new VirtualWire(this::respond);
+
+    private ScriptedResult respond(SentRequest sent) {
+        String host = sent.node().getHost();
+        return faultsByHost.getOrDefault(host, ScriptedCluster.ok(RegionCluster.isRingRequest(sent) ? RING : host));
+    }
+
+    /** Returns a client that has had the time to fetch the ring and to confirm the members. */
+    private Bucket<String, String> connect(String endpoint) {
+        Bucket<String, String> bucket = GrammeClient.builder()
+                .endpoint(endpoint)
+                .token("t")
+                .build(wire)
+                .bucket("b", Codec.utf8(), Codec.utf8());
+        servers(bucket);
+        return bucket;
+    }
+
+    /** Returns the hosts that serve some gets over several seconds, or the types of their failures. */
+    private Set<String> servers(Bucket<String, String> bucket) {
+        return IntStream.range(0, 10).mapToObj(i -> get(bucket)).collect(Collectors.toSet());
+    }
+
+    private String get(Bucket<String, String> bucket) {
+        CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
+        wire.after(Duration.ofSeconds(1), () -> elapsed.complete(true));
+        wire.run(elapsed);
+        return wire.run(bucket.async().get("k"))
+                .handle((found, failure) -> failure == null
+                        ? found.orElseThrow().value()
+                        : ((GrammeException) Bucket.cause(failure)).failure().type())
+                .join();
+    }
+
+    @Test
+    void aNameForTheMembersAddressesIsNoProxy() {
+        wire.addresses.putAll(Map.of("nodes", List.of("10.0.0.1", "10.0.0.2"), "n1", List.of("10.0.0.1")));
+        assertThat(servers(connect("nodes"))).containsExactly("n2");
+    }
+
+    @Test
+    void aNodeOnThisMachineIsNoProxy() {
+        wire.addresses.putAll(Map.of("n1", List.of("10.0.0.1"), VirtualWire.THIS_MACHINE, List.of("10.0.0.1")));
+        assertThat(servers(connect("localhost"))).containsExactly("n2");
+    }
+
+    @Test
+    void nothingLeavesTheMachineInPlainTextAroundATunnel() {
+        Bucket<String, String> bucket = connect("localhost");
+        faultsByHost.put("localhost", ScriptedResult.refused());
+        assertThat(servers(bucket)).containsExactly("no-answer");
+        assertThat(wire.sent).allMatch(sent -> sent.node().getHost().equals("localhost"));
+    }
+
+    @Test
+    void anEncryptedTunnelThatIsDownIsBypassed() {
+        Bucket<String, String> bucket = connect("https://localhost:7070");
+        faultsByHost.put("localhost", ScriptedResult.refused());
+        assertThat(servers(bucket)).containsExactly("n2");
+    }
+
+    @Test
+    void aProxyThatHangsCostsNoRequestAndRegainsItsTurn() {
+        Bucket<String, String> bucket = connect("balancer");
+        assertThat(wire.sent).allMatch(sent -> sent.node().getHost().equals("balancer"));
+        faultsByHost.put("balancer", ScriptedResult.silence());
+        assertThat(servers(bucket)).containsExactly("n2");
+        faultsByHost.clear();
+        servers(bucket);
+        assertThat(servers(bucket)).containsExactly("balancer");
+    }
+
+    @Test
+    void aProxyThatLedToAnotherClusterIsNotBypassedWhenItFails() {
+        Bucket<String, String> bucket = connect("balancer");
+        faultsByHost.put("balancer", ScriptedCluster.problem(421, "wrong-cluster"));
+        assertThat(servers(bucket)).containsExactly("wrong-cluster");
+        faultsByHost.put("balancer", ScriptedResult.refused());
+        assertThat(servers(bucket)).containsExactly("no-answer");
+    }
+
+    @Test
+    void anOlderNodeOfAnotherClusterGetsNoRequestForData() {
+        faultsByHost.put("n2", ScriptedCluster.ok(RING.replace("ours", "theirs")));
+        assertThat(servers(connect("n1"))).containsExactly("n1");
+    }
+}
