@@ -20,9 +20,7 @@ class Node:
 
     def __init__(self, **options):
         self.now, self.sends_clock, self.allowed = 100.0, True, []
-        self.core = Core(
-            Settings("a:1", {"timeout": 10} | options), SimpleNamespace(detach=lambda _: None, spawn=lambda op: None)
-        )
+        self.core = Core(Settings("a:1", {"timeout": 10, "discovery": False} | options), SimpleNamespace())
 
     def response(self, status, problem=None):
         clock = {"Gramme-Clock": str(int(self.now * 1000))} if self.sends_clock else {}
