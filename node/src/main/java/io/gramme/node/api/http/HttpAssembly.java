@@ -302,6 +302,6 @@ public final class HttpAssembly {
         new WhoamiRoutes().addTo(api.routes());
         source.adminRoutes().forEach(routes -> routes.addTo(api.routes()));
         adminPaths = List.copyOf(api.patterns());
-        return new ConsoleDataRouter(dataHandler(0, "console"), api::handle);
+        return new AdminPortRouter(dataHandler(0, "console"), api::handle);
     }
 }

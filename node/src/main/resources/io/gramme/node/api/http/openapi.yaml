@@ -34,7 +34,8 @@ info:
 
     The admin port serves the web console at `/ui/`. It therefore also serves `/v1/kv`, `/v1/items`, `/v1/strong`,
     `/v1/locks`, `/v1/indexes`, `/v1/find`, `/v1/count`, `/v1/clear`, `/v1/changes`, `/v1/buckets` and `/v1/locate`, with the
-    same behaviour and access tokens as the data port.
+    same behaviour and access tokens as the data port. With `/v1/ring` and `/v1/batch`, which it serves as well, one
+    forwarded port is enough for every command of the CLI.
 
     Every response carries `Gramme-Request-Id`, the API's level in `Gramme-Api` (1, since release 0.5.0), and a suggested
     `Gramme-Since` for the next strong change. `docs/reference/client-rules.md` has the rules for a correct client.

@@ -9,6 +9,7 @@ import io.gramme.node.api.health.HealthWarning;
 import io.gramme.node.api.health.SingleFailures;
 import io.gramme.node.api.health.UnmetCondition;
 import io.gramme.node.api.http.audit.AuditTrail;
+import io.gramme.node.api.http.data.ClusterCheck;
 import io.gramme.node.api.http.data.RingRoutes;
 import io.gramme.node.api.http.exchange.AccessControl;
 import io.gramme.node.api.http.exchange.Headers;
@@ -105,6 +106,9 @@ public final class AdminApi {
                 new HttpExchange(new HttpCall(request, gate.ports()), requestIds.next(), metrics, services.clock());
         exchange.setHeader(Headers.NODE, forwarder.localName());
         exchange.describeCluster(services.views().current());
+        if (ClusterCheck.responds(exchange, services.views().current().ring())) {
+            return;
+        }
         RouteTable.Entry entry = routes.find(exchange.path());
         if (entry != null) {
             audit(exchange, entry);

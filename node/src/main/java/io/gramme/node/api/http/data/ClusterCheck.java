@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * Compares a request's {@code Gramme-Cluster} with this node's cluster. This precedes authentication, so that a client
  * can check an address before it sends its token there. It never reveals the id.
  */
-final class ClusterCheck {
+public final class ClusterCheck {
     private ClusterCheck() {}
 
     /** Returns whether the request has been responded to. */
-    static boolean responds(HttpExchange exchange, @Nullable Ring ring) {
+    public static boolean responds(HttpExchange exchange, @Nullable Ring ring) {
         String expected = exchange.header(Headers.CLUSTER);
         if (expected == null || ring == null) {
             return false;

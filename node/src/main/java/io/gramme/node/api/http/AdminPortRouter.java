@@ -1,5 +1,6 @@
 package io.gramme.node.api.http;
 
+import io.gramme.node.api.http.data.BatchRoutes;
 import io.gramme.node.api.http.data.BucketRoutes;
 import io.gramme.node.api.http.data.ChangeRoutes;
 import io.gramme.node.api.http.data.FindRoutes;
@@ -12,13 +13,14 @@ import io.vertx.core.http.HttpServerResponse;
 import java.util.function.Consumer;
 
 /**
- * Serves the data routes that the console needs on the admin port too, with the same permissions as on the data port.
- * The console is served from the admin port, and browsers do not let it call another origin.
+ * Serves the data routes on the admin port too, with the same permissions as on the data port. The console is served
+ * from the admin port, and browsers do not let it call another origin. A restore, which needs both kinds of routes, can
+ * use one forwarded port.
  *
  * <p>A stored value may be an HTML page with scripts. So that it cannot act with the console's privileges, it is
  * sandboxed in an origin of its own and may not run scripts.
  */
-record ConsoleDataRouter(Consumer<HttpServerRequest> data, Consumer<HttpServerRequest> admin)
+record AdminPortRouter(Consumer<HttpServerRequest> data, Consumer<HttpServerRequest> admin)
         implements Consumer<HttpServerRequest> {
     private static final String SANDBOX_POLICY = "default-src 'none'; sandbox";
 
@@ -33,6 +35,8 @@ record ConsoleDataRouter(Consumer<HttpServerRequest> data, Consumer<HttpServerRe
                 || path.startsWith(SweepRoutes.CLEAR)
                 || path.startsWith(ChangeRoutes.PATH)
                 || path.startsWith(RingRoutes.LOCATE)
+                || path.equals(RingRoutes.RING)
+                || path.equals(BatchRoutes.PATH)
                 || path.equals(BucketRoutes.PATH)
                 || path.startsWith(BucketRoutes.PATH + "/");
     }
