@@ -138,7 +138,7 @@ final class Manual {
 
                 ## Several endpoints
 
-                A command uses the first endpoint that serves it, and skips nodes that are unreachable, starting or drained.
+                A command uses the first endpoint that serves it, and skips nodes that are unreachable, starting, drained or cut off.
                 If a node does not respond in time, a read is sent to the next endpoint. A write is sent only to a node that
                 has just responded, if there is one. If the write then times out, it is not repeated, and the exit code is 6.
 

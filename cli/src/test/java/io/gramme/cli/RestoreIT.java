@@ -255,6 +255,19 @@ class RestoreIT {
     }
 
     @Test
+    void needsOnlyTheAdminPort() throws IOException {
+        String large = "x".repeat(100_000);
+        backup.commit(then, value("tunnel", "k", large));
+        String line =
+                "backup restore -y tunnel --latest --into tunnel" + backup.options() + RestoreNode.adminPortOnly();
+
+        Result result = InProcessCli.run(List.of(line.split(" ")));
+
+        assertThat(result.code()).as(result.err()).isZero();
+        assertThat(texts("tunnel", "k")).containsExactly(large);
+    }
+
+    @Test
     void writesNothingForATimeInAGapOrBehindDamage() throws IOException {
         backup.settings("gap", "{'requireContext':true}");
         backup.commit(then, value("gap", "k", "before"));

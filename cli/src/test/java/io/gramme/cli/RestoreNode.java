@@ -45,6 +45,11 @@ final class RestoreNode {
         return " -e 127.0.0.1:" + nodes.basePort();
     }
 
+    /** The options that send every request to the node's admin port, after a space. */
+    static String adminPortOnly() {
+        return " -e 127.0.0.1:%1$d --admin 127.0.0.1:%1$d".formatted(nodes.basePort() + 1);
+    }
+
     static Result run(String line) {
         return InProcessCli.run(List.of((line + endpoint()).split(" ")));
     }

@@ -12,10 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.StringJoiner;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +55,12 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
     }
 
     public static AdminClient of(CliContext cli, NodeHttp http, @Nullable String node) {
-        return of(cli, http, node, cli.baseUris());
+        URI configured = cli.target().admin();
+        if (configured == null) {
+            return through(cli.baseUris(), http, node);
+        }
+        AdminClient first = new AdminClient(http, configured, List.of(configured));
+        return node == null ? first : first.connectTo(first.findMember(node));
     }
 
     /**
@@ -69,7 +72,10 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
             return of(cli, node);
         }
         try {
-            return of(cli, cli.http(), null, cli.target().baseUris().subList(0, 1));
+            List<URI> first = cli.target().baseUris().subList(0, 1);
+            NodeHttp http = cli.http();
+            http.guard().configure(first, null);
+            return through(first, http, null);
         } catch (NodeHttp.NoNodeReachable e) {
             if (cli.baseUris().size() == 1) {
                 throw e;
@@ -79,16 +85,15 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
         }
     }
 
-    private static AdminClient of(CliContext cli, NodeHttp http, @Nullable String node, List<URI> baseUris) {
-        URI configured = cli.target().admin();
-        if (configured != null) {
-            AdminClient first = new AdminClient(http, configured, List.of(configured));
-            return node == null ? first : first.connectTo(first.findMember(node));
-        }
+    private static AdminClient through(List<URI> baseUris, NodeHttp http, @Nullable String node) {
         CliResponse ring = http.send(baseUris, CliRequest.get("/v1/ring")).orFail();
         List<Member> members = Json.list(ring.json().path("members"), Member::of);
         Member responder = responder(members, ring);
-        List<URI> addresses = adminAddresses(members, responder, ring.baseUri());
+        List<URI> addresses = Stream.concat(
+                        Stream.of(responder), members.stream().filter(Member::isAlive))
+                .map(member -> http.advertised(member.adminAddress(), ring.baseUri()))
+                .distinct()
+                .toList();
         AdminClient first = new AdminClient(http, addresses.get(0), addresses);
         Member target = node == null ? responder : find(members, node);
         return first.connectTo(target == null ? first.connectTo(responder).findMember(String.valueOf(node)) : target);
@@ -124,17 +129,6 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
             throw new CommandFailure(ExitCodes.UNAVAILABLE, "the ring has no live node");
         }
         return firstAlive;
-    }
-
-    private static List<URI> adminAddresses(List<Member> members, Member first, URI source) {
-        Set<URI> addresses = new LinkedHashSet<>();
-        addresses.add(TargetCluster.parseAdvertised(first.adminAddress(), source));
-        for (Member member : members) {
-            if (member.isAlive()) {
-                addresses.add(TargetCluster.parseAdvertised(member.adminAddress(), source));
-            }
-        }
-        return List.copyOf(addresses);
     }
 
     private static @Nullable Member find(List<Member> members, String name) {
@@ -178,7 +172,7 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
             return new AdminClient(
                     http, URI.create(response.baseUri() + "?" + NodeHttp.NODE_PARAMETER + id), clusterAddresses);
         }
-        URI direct = TargetCluster.parseAdvertised(member.adminAddress(), address);
+        URI direct = http.advertised(member.adminAddress(), address);
         String name = member.name();
         String respondingNode = nodeNameAt(direct);
         if (respondingNode.equals(name)) {
@@ -199,9 +193,7 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
         try {
             return http.send(clusterAddresses, request);
         } catch (NodeHttp.NoNodeReachable e) {
-            StringJoiner addresses = new StringJoiner(", ");
-            clusterAddresses.forEach(uri -> addresses.add(uri.getAuthority()));
-            throw new AdminUnreachable(addresses.toString());
+            throw new AdminUnreachable(e.addresses);
         }
     }
 

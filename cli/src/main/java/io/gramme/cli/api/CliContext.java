@@ -123,7 +123,7 @@ public final class CliContext {
     public @Nullable String key;
 
     private final Console console;
-    private final EndpointOrder endpointOrder = new EndpointOrder();
+    private final EndpointOrder endpointOrder = new EndpointOrder(new MemberGuard());
     private final ReadTimeouts readTimeouts;
     private @Nullable TargetCluster target;
     private @Nullable List<URI> baseUris;
@@ -203,9 +203,13 @@ public final class CliContext {
     public List<URI> baseUris() {
         List<URI> located = baseUris;
         if (located == null) {
-            located = target().isFromProfile()
-                    ? new KnownMembers(target().baseUris(), CliDirectory.directory()).locate(http())
-                    : target().baseUris();
+            if (target().isFromProfile()) {
+                located = new KnownMembers(target().baseUris(), CliDirectory.directory())
+                        .locate(http(), target().admin());
+            } else {
+                located = target().baseUris();
+                endpointOrder.guard().configure(located, target().admin());
+            }
             baseUris = located;
         }
         return located;
@@ -233,6 +237,7 @@ public final class CliContext {
 
     /** An HTTP client for the polls of a command whose {@code --timeout} limits the whole wait. */
     public NodeHttp pollingHttp(Duration pollTimeout) {
-        return new NodeHttp(pollTimeout, target().credentials(), new EndpointOrder(), readTimeouts);
+        return new NodeHttp(
+                pollTimeout, target().credentials(), new EndpointOrder(endpointOrder.guard()), readTimeouts);
     }
 }

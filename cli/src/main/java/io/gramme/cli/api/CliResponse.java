@@ -59,6 +59,15 @@ public record CliResponse(URI baseUri, int status, Map<String, String> headers, 
         }
     }
 
+    /** The body of a success as JSON, or an empty object if it is an error or something else. */
+    JsonNode jsonOrEmpty() {
+        try {
+            return isSuccess() ? Json.read(body) : Json.object();
+        } catch (IOException | IllegalArgumentException e) {
+            return Json.object();
+        }
+    }
+
     /** Parses a body that contains stored values, which {@link StoredJson} preserves exactly. */
     public JsonNode storedJson() {
         try {
@@ -108,6 +117,13 @@ public record CliResponse(URI baseUri, int status, Map<String, String> headers, 
     /** Whether the node rejected a request that another node can serve. */
     boolean isNotServing() {
         return !isSuccess() && RetryRules.isNotServing(problemType());
+    }
+
+    /** Whether the node did not serve the request because of its own state, such as a cut from its peers. */
+    boolean cannotServe() {
+        return isNotServing()
+                || (problemType().equals("not-enough-replicas")
+                        && json().path("outcome").asText().equals("none"));
     }
 
     /** The pause that the node requests before a retry, or the given default. */

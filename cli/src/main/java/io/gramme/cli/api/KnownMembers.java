@@ -4,16 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
-import java.net.InetAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Properties;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -100,11 +96,12 @@ public final class KnownMembers {
         State previous = state.cluster.equals(cluster) ? state : State.NONE;
         List<URI> members = dataAddresses(json.path("members"), ring.baseUri());
         List<URI> all = union(List.of(members, dataAddresses(json.path("remoteMembers"), ring.baseUri())));
-        boolean isDirect =
-                !previous.members.isEmpty() || configured.stream().anyMatch(endpoint -> isAmong(all, endpoint));
+        boolean isDirect = !previous.members.isEmpty()
+                || configured.stream().anyMatch(endpoint -> AddressIdentity.isAmong(all, endpoint));
         List<URI> departed = configured.stream()
-                .filter(endpoint -> isAmong(previous.members, endpoint) || previous.departed.contains(endpoint))
-                .filter(endpoint -> !isAmong(all, endpoint))
+                .filter(endpoint ->
+                        AddressIdentity.isAmong(previous.members, endpoint) || previous.departed.contains(endpoint))
+                .filter(endpoint -> !AddressIdentity.isAmong(all, endpoint))
                 .toList();
         State next = isDirect && !cluster.isEmpty() ? new State(cluster, members, departed) : State.NONE;
         if (!next.equals(state)) {
@@ -114,25 +111,9 @@ public final class KnownMembers {
         return next.members;
     }
 
-    /** An endpoint may be a name for a member's address, or the reverse. */
-    private static boolean isAmong(List<URI> members, URI endpoint) {
-        return members.contains(endpoint)
-                || members.stream()
-                        .anyMatch(member -> member.getPort() == endpoint.getPort()
-                                && !Collections.disjoint(resolve(member), resolve(endpoint)));
-    }
-
-    private static List<InetAddress> resolve(URI address) {
-        try {
-            return List.of(InetAddress.getAllByName(address.getHost()));
-        } catch (UnknownHostException e) {
-            return List.of();
-        }
-    }
-
     private static List<URI> dataAddresses(JsonNode members, URI reachedAt) {
         return members.valueStream()
-                .map(member -> TargetCluster.parseAdvertised(member.path("data").asText(), reachedAt))
+                .map(member -> MemberGuard.parse(member.path("data").asText(), reachedAt))
                 .toList();
     }
 
@@ -149,11 +130,14 @@ public final class KnownMembers {
     }
 
     /**
-     * The endpoints for one command: the remaining ones, and then the members of the current ring. An endpoint that has
+     * Returns the addresses for one command: the remaining endpoints, and then the members of the current ring. An endpoint that has
      * passed to another cluster is used only if no member responds, as after a rebuild.
+     *
+     * @throws CommandFailure if all remaining endpoints lead to another cluster, while the recorded one still responds
      */
-    List<URI> locate(NodeHttp http) {
+    List<URI> locate(NodeHttp http, @Nullable URI admin) {
         List<URI> strangers = new ArrayList<>();
+        CliResponse ring = null;
         for (URI candidate : candidates()) {
             NodeHttp.Affiliation affiliation =
                     state.cluster.isEmpty() ? NodeHttp.Affiliation.UNSTATED : http.probe(candidate, state.cluster);
@@ -162,31 +146,56 @@ public final class KnownMembers {
                 strangers.add(candidate);
             } else if (affiliation == NodeHttp.Affiliation.MEMBER
                     || (affiliation == NodeHttp.Affiliation.UNSTATED && isConfigured)) {
-                List<URI> endpoints = locateAt(candidate, http);
-                if (endpoints != null) {
-                    return endpoints.stream()
-                            .filter(endpoint -> !strangers.contains(endpoint))
-                            .toList();
+                ring = fetchRing(candidate, http);
+                if (ring != null) {
+                    break;
                 }
             }
         }
-        return Objects.requireNonNullElse(strangers.isEmpty() ? null : locateAt(strangers.get(0), http), configured);
+        if (ring == null && !strangers.isEmpty()) {
+            ring = fetchRing(strangers.get(0), http);
+            strangers.clear();
+        }
+        if (ring == null || !ring.isSuccess()) {
+            // The command reports the failure.
+            http.guard()
+                    .configure(
+                            ring == null || configured.contains(ring.baseUri()) ? configured : List.of(ring.baseUri()),
+                            admin);
+            return http.guard().endpoints();
+        }
+        boolean isDirect = !onRing(ring).isEmpty();
+        List<URI> endpoints = union(List.of(remainingEndpoints(), List.of(ring.baseUri())));
+        requireOneEndpoint(strangers, ring.baseUri());
+        http.guard()
+                .configure(
+                        endpoints.stream()
+                                .filter(endpoint -> !strangers.contains(endpoint))
+                                .toList(),
+                        admin);
+        return union(List.of(http.guard().endpoints(), isDirect ? http.guard().substitutes(ring.json()) : List.of()));
     }
 
-    private @Nullable List<URI> locateAt(URI candidate, NodeHttp http) {
+    /** Either cluster may be the intended one: a name was switched, or a failed node's address was reassigned. */
+    private void requireOneEndpoint(List<URI> strangers, URI member) {
+        List<URI> remaining = remainingEndpoints();
+        if (!remaining.isEmpty() && strangers.containsAll(remaining)) {
+            throw new CommandFailure(
+                    ExitCodes.UNAVAILABLE,
+                    "wrong-cluster: the profile's endpoints, " + join(remaining)
+                            + ", now lead to another cluster, and the previous one still responds at " + member,
+                    "to use the new cluster, delete " + file
+                            + "; to use the previous one: gramme profile set NAME endpoints=" + member);
+        }
+    }
+
+    /** Returns a ring or a refusal of the credentials, and otherwise {@code null}. */
+    private static @Nullable CliResponse fetchRing(URI candidate, NodeHttp http) {
         CliResponse ring = http.fetchRing(candidate);
-        if (ring != null && ExitCodes.ofStatus(ring.status()) == ExitCodes.AUTH) {
-            // The command reports the refusal.
-            return configured.contains(candidate) ? configured : List.of(candidate);
-        }
-        try {
-            if (ring != null && ring.isSuccess()) {
-                List<URI> members = onRing(ring);
-                return union(List.of(remainingEndpoints(), members, List.of(candidate)));
-            }
-        } catch (CommandFailure noRing) {
-            // Another service listens at this address.
-        }
-        return null;
+        return ring != null
+                        && (ExitCodes.ofStatus(ring.status()) == ExitCodes.AUTH
+                                || !ring.jsonOrEmpty().isEmpty())
+                ? ring
+                : null;
     }
 }

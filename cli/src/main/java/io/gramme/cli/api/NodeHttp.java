@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
@@ -37,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A minimal HTTP client with raw paths and headers. A GET is sent to the next address after any failure. Other requests
- * are sent there only if the previous node certainly did not execute them, so they are never executed twice.
+ * are sent there only if the previous node certainly did not execute them, so they are never executed twice. Every
+ * request passes the {@link MemberGuard}.
  *
  * <p>The SDK's client routes by the ring and starts more slowly, so only patches and the commands that
  * docs/adr/0018 lists use it.
@@ -57,8 +59,8 @@ public final class NodeHttp {
     private static final CliRequest PROBE_REQUEST = new CliRequest("HEAD", "/v1/ring", Map.of(), null);
     private static final byte[] EMPTY_BODY = new byte[0];
     private static final String REPEAT_HEADER = "Gramme-Repeat";
-    private static final String CLUSTER_HEADER = "Gramme-Cluster";
-    private static final int WRONG_CLUSTER = 421;
+
+    static final int WRONG_CLUSTER = 421;
 
     /** The query parameter that names the target node of an admin request. */
     static final String NODE_PARAMETER = "node=";
@@ -68,6 +70,7 @@ public final class NodeHttp {
     private final EndpointOrder order;
     private final ReadTimeouts readTimeouts;
     private @Nullable SSLSocketFactory socketFactory;
+    private @Nullable GrammeClient connections;
 
     /** @param timeout the deadline given to nodes; this client waits slightly longer */
     public NodeHttp(Duration timeout) {
@@ -81,7 +84,7 @@ public final class NodeHttp {
      * @param credentials the credentials to present to nodes
      */
     public NodeHttp(Duration timeout, Credentials credentials) {
-        this(timeout, credentials, new EndpointOrder(), ReadTimeouts.USUAL);
+        this(timeout, credentials, new EndpointOrder(new MemberGuard()), ReadTimeouts.USUAL);
     }
 
     NodeHttp(Duration timeout, Credentials credentials, EndpointOrder order, ReadTimeouts readTimeouts) {
@@ -89,6 +92,49 @@ public final class NodeHttp {
         this.readTimeouts = readTimeouts;
         this.timeout = timeout;
         this.credentials = credentials;
+    }
+
+    /** Creates a client that follows the advertised addresses of the cluster at these endpoints. */
+    public static NodeHttp of(TargetCluster target, Duration timeout) {
+        NodeHttp http = new NodeHttp(timeout, target.credentials());
+        http.guard().configure(target.baseUris(), target.admin());
+        return http;
+    }
+
+    /** Returns a client for the same cluster that has another token, and loads the certificates again. */
+    public NodeHttp renew(@Nullable String token) {
+        return new NodeHttp(timeout, credentials.withToken(token), new EndpointOrder(guard()), readTimeouts);
+    }
+
+    /**
+     * Returns a client for many concurrent requests. It uses the SDK's connections, because the JDK keeps only five for
+     * each address. Like the SDK, it lets nodes allow for a proxy's copy of a change, so each change needs a request id.
+     */
+    public NodeHttp over(GrammeClient client) {
+        NodeHttp pooled = new NodeHttp(timeout, credentials, order, readTimeouts);
+        pooled.connections = client;
+        return pooled;
+    }
+
+    /** Returns a client that sends no token. */
+    NodeHttp anonymous() {
+        NodeHttp anonymous = new NodeHttp(timeout, credentials.withToken(null), order, readTimeouts);
+        anonymous.socketFactory = socketFactory;
+        return anonymous;
+    }
+
+    MemberGuard guard() {
+        return order.guard();
+    }
+
+    /**
+     * Returns the address of a node that the endpoints cannot stand in for. It gets no request before it has shown
+     * that it is in the same cluster. For work that any member can do, use {@link MemberRoutes}.
+     *
+     * @param reachedAt the address of the node that advertised it
+     */
+    public URI advertised(String address, URI reachedAt) {
+        return guard().target(address, reachedAt);
     }
 
     /** Decides how long to wait for a node's response. Tests use it to separate a hung node from a slow machine. */
@@ -146,8 +192,11 @@ public final class NodeHttp {
         @Serial
         private static final long serialVersionUID = 1;
 
+        final String addresses;
+
         NoNodeReachable(String addresses) {
             super(ExitCodes.UNAVAILABLE, "no node responded at " + addresses, remedy());
+            this.addresses = addresses;
         }
 
         private static String remedy() {
@@ -184,8 +233,7 @@ public final class NodeHttp {
         return sendToFirst(othersFirst, request);
     }
 
-    /** The start times of this command's changes, for requests that do not pass through this class. */
-    public StartTimes startTimes() {
+    StartTimes startTimes() {
         return order.startTimes();
     }
 
@@ -203,17 +251,17 @@ public final class NodeHttp {
                 continue;
             }
             try {
-                CliResponse response = request.isPatch() ? sendPatch(baseUri, request) : sendOnce(baseUri, request);
-                order.onResponse(baseUri);
-                if (!response.isNotServing()) {
+                CliResponse response = sendOnce(baseUri, request);
+                if (!response.cannotServe()) {
                     order.region().onServed(request, response);
                     return response;
                 }
                 firstRejection = firstRejection == null ? response : firstRejection;
-            } catch (IOException e) {
-                if (e instanceof SocketTimeoutException) {
-                    order.onTimeout(baseUri);
+            } catch (MemberGuard.Refusal refusal) {
+                if (!String.valueOf(refusal.getMessage()).isEmpty()) {
+                    unreachable.add(origin(baseUri) + " (" + refusal.getMessage() + ")");
                 }
+            } catch (IOException e) {
                 if (isUnreachable(e)) {
                     unreachable.add(origin(baseUri));
                 } else {
@@ -228,8 +276,19 @@ public final class NodeHttp {
         throw firstFailure == null ? new NoNodeReachable(unreachable.toString()) : firstFailure;
     }
 
+    /** Whether the request may be sent to an address. */
+    boolean admits(URI baseUri, CliRequest request) {
+        try {
+            guard().admit(baseUri, this);
+            return order.region().allows(baseUri, request, () -> fetchRing(baseUri));
+        } catch (IOException refused) {
+            return false;
+        }
+    }
+
     /** Prepares a GET whose response the caller reads as it arrives, and then disconnects. */
     public HttpURLConnection openStream(URI baseUri, String path, Duration maxSilence) throws IOException {
+        guard().admit(baseUri, this);
         return open(baseUri, CliRequest.get(path), maxSilence);
     }
 
@@ -249,26 +308,20 @@ public final class NodeHttp {
 
     /** Asks whether the node at an address belongs to the given cluster. The request carries no token. */
     Affiliation probe(URI baseUri, String cluster) {
-        NodeHttp anonymous = new NodeHttp(timeout, credentials.withToken(null), order, readTimeouts);
-        anonymous.socketFactory = baseUri.getScheme().equals("https") ? socketFactory() : null;
-        CliResponse response = anonymous.sendProbe(
-                baseUri, new CliRequest("OPTIONS", CommandRegion.RING_PATH, Map.of(CLUSTER_HEADER, cluster), null));
+        CliResponse response = anonymous()
+                .sendProbe(baseUri, MemberGuard.PROBE.withHeaders(Map.of(MemberGuard.CLUSTER_HEADER, cluster)));
         if (response == null) {
             return Affiliation.UNREACHABLE;
         }
-        return cluster.equals(response.header(CLUSTER_HEADER))
+        return cluster.equals(response.header(MemberGuard.CLUSTER_HEADER))
                 ? Affiliation.MEMBER
                 : response.status() == WRONG_CLUSTER ? Affiliation.STRANGER : Affiliation.UNSTATED;
     }
 
     private @Nullable CliResponse sendProbe(URI baseUri, CliRequest request) {
         try {
-            CliResponse response = readResponse(baseUri, open(baseUri, request, PROBE_TIMEOUT));
-            order.onResponse(baseUri);
-            return response;
-        } catch (SocketTimeoutException timedOut) {
-            order.onTimeout(baseUri);
-            return null;
+            guard().admit(baseUri, this);
+            return sendUnguarded(baseUri, request, false);
         } catch (IOException e) {
             return null;
         }
@@ -347,9 +400,33 @@ public final class NodeHttp {
     }
 
     private CliResponse sendOnce(URI baseUri, CliRequest request) throws IOException {
-        CliResponse response = readResponse(baseUri, open(baseUri, request, timeout.plus(TIMEOUT_MARGIN)));
+        guard().admit(baseUri, this);
+        CliResponse response = sendUnguarded(baseUri, request, true);
         boolean lacksDetail = response.status() == HttpURLConnection.HTTP_UNAUTHORIZED && response.body().length == 0;
         return lacksDetail && !request.isSafe() ? withDetail(baseUri, request, response) : response;
+    }
+
+    /**
+     * Sends a request once, and records the result.
+     *
+     * @param isPatient whether to wait for the command's timeout, rather than for that of a probe
+     */
+    CliResponse sendUnguarded(URI baseUri, CliRequest request, boolean isPatient) throws IOException {
+        Duration limit = isPatient ? timeout.plus(TIMEOUT_MARGIN) : PROBE_TIMEOUT;
+        try {
+            CliResponse response = connections != null && isPatient
+                    ? sendThrough(connections, baseUri, request, limit)
+                    : request.isPatch()
+                            ? sendPatch(baseUri, request, limit)
+                            : readResponse(baseUri, open(baseUri, request, limit));
+            order.onResponse(baseUri);
+            startTimes().onResponse(response);
+            guard().onResponse(request, response);
+            return response;
+        } catch (IOException e) {
+            order.onFailure(baseUri, e);
+            throw e;
+        }
     }
 
     /**
@@ -377,16 +454,11 @@ public final class NodeHttp {
         // Override the defaults: HttpURLConnection would prefer image types and send a duplicate header.
         connection.setRequestProperty("Accept", "*/*");
         connection.setRequestProperty("User-Agent", "gramme/" + CliVersion.version());
-        if (credentials.token() != null) {
-            connection.setRequestProperty("Authorization", "Bearer " + credentials.token());
-        }
+
         if (connection instanceof HttpsURLConnection https) {
             https.setSSLSocketFactory(socketFactory());
         }
-        startTimes()
-                .add(baseUri, request, readTimeout)
-                .headersToSend()
-                .forEach((name, value) -> connection.setRequestProperty(name, headerValue(name, value)));
+        headersToSend(baseUri, request, readTimeout).forEach(connection::setRequestProperty);
         byte[] body = request.body();
         if (body != null || !request.isSafe()) {
             body = body == null ? EMPTY_BODY : body;
@@ -398,6 +470,17 @@ public final class NodeHttp {
             }
         }
         return connection;
+    }
+
+    private Map<String, String> headersToSend(URI baseUri, CliRequest request, Duration limit) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        if (credentials.token() != null) {
+            headers.put("Authorization", "Bearer " + credentials.token());
+        }
+        CliRequest prepared = startTimes().add(baseUri, guard().identify(baseUri, request), limit);
+        (connections == null ? prepared.headersToSend() : prepared.headers())
+                .forEach((name, value) -> headers.put(name, headerValue(name, value)));
+        return headers;
     }
 
     /** Drops the line end that a value keeps when a script reads it from a file. */
@@ -422,16 +505,14 @@ public final class NodeHttp {
         return factory;
     }
 
-    private CliResponse readResponse(URI baseUri, HttpURLConnection connection) throws IOException {
+    private static CliResponse readResponse(URI baseUri, HttpURLConnection connection) throws IOException {
         int status = connection.getResponseCode();
         if (status < 0) {
             throw new IOException("the response is not HTTP");
         }
         InputStream in = status >= 400 ? connection.getErrorStream() : connection.getInputStream();
         byte[] body = in == null ? EMPTY_BODY : in.readAllBytes();
-        CliResponse response = new CliResponse(baseUri, status, headers(connection), body);
-        startTimes().onResponse(response);
-        return response;
+        return new CliResponse(baseUri, status, headers(connection), body);
     }
 
     private static Map<String, String> headers(HttpURLConnection connection) {
@@ -445,27 +526,23 @@ public final class NodeHttp {
     }
 
     /** Sends a PATCH through the SDK, because {@code HttpURLConnection} does not support that method. */
-    private CliResponse sendPatch(URI baseUri, CliRequest patch) throws IOException {
-        byte[] body = patch.body();
-        Map<String, String> headers = new TreeMap<>();
-        Duration limit = timeout.plus(TIMEOUT_MARGIN).plus(CLIENT_STARTUP_MARGIN);
-        startTimes()
-                .add(baseUri, patch, limit)
-                .headersToSend()
-                .forEach((name, value) -> headers.put(name, headerValue(name, value)));
-        if (credentials.token() != null) {
-            headers.put("Authorization", "Bearer " + credentials.token());
-        }
-        RawRequest request =
-                new RawRequest(patch.method(), path(baseUri, patch), headers, body == null ? EMPTY_BODY : body);
+    private CliResponse sendPatch(URI baseUri, CliRequest patch, Duration limit) throws IOException {
         Sdk.disableLogging();
         try (GrammeClient client = Sdk.applyCredentials(GrammeClient.builder().endpoint(origin(baseUri)), credentials)
                 .build()) {
-            CliResponse response = CliResponse.of(
+            return sendThrough(client, baseUri, patch, limit.plus(CLIENT_STARTUP_MARGIN));
+        }
+    }
+
+    private CliResponse sendThrough(GrammeClient client, URI baseUri, CliRequest request, Duration limit)
+            throws IOException {
+        byte[] body = Objects.requireNonNullElse(request.body(), EMPTY_BODY);
+        RawRequest raw =
+                new RawRequest(request.method(), path(baseUri, request), headersToSend(baseUri, request, limit), body);
+        try {
+            return CliResponse.of(
                     baseUri,
-                    client.exchange(URI.create(origin(baseUri)), request, limit).join());
-            startTimes().onResponse(response);
-            return response;
+                    client.exchange(URI.create(origin(baseUri)), raw, limit).join());
         } catch (CompletionException e) {
             if (e.getCause() instanceof GrammeException cause) {
                 TlsFault fault = TlsFault.of(cause).orElse(TlsFault.OTHER);

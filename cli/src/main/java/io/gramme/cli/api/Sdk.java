@@ -39,9 +39,11 @@ public final class Sdk {
     public static GrammeClient.Builder builder(CliContext cli) {
         disableLogging();
         GrammeClient.Builder builder = GrammeClient.builder();
-        cli.baseUris().forEach(baseUri -> builder.endpoint(baseUri.toString()));
+
         applyCredentials(builder, cli.target().credentials());
         String region = cli.http().resolveRegion(cli.baseUris());
+        // The SDK finds and checks the other members itself.
+        cli.http().guard().endpoints().forEach(endpoint -> builder.endpoint(endpoint.toString()));
         return region == null ? builder : builder.region(region);
     }
 }

@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  * <p>The CLI stops waiting at the start time, so an expiry that it receives has another cause: a wrong clock, a node
  * that has just resumed, or a slow upload. Changes then have no start time until their retries are over. Thread-safe.
  */
-public final class StartTimes {
+final class StartTimes {
     private static final Duration SUSPENSION = Duration.ofSeconds(30);
 
     private final LongSupplier nanos;
@@ -29,7 +29,7 @@ public final class StartTimes {
     }
 
     /** @param limit the time for which the caller waits for the response */
-    public CliRequest add(URI baseUri, CliRequest request, Duration limit) {
+    CliRequest add(URI baseUri, CliRequest request, Duration limit) {
         long nowNanos = nanos.getAsLong();
         Long offset = offsets.get(NodeHttp.origin(baseUri));
         if (offset == null || request.isSafe() || nowNanos - resumeNanos < 0) {
@@ -40,7 +40,7 @@ public final class StartTimes {
     }
 
     /** Must be called as soon as the response arrives. */
-    public void onResponse(CliResponse response) {
+    void onResponse(CliResponse response) {
         String clock = response.header("Gramme-Clock");
         if (clock != null && clock.matches("[0-9]{1,18}")) {
             offsets.put(NodeHttp.origin(response.baseUri()), Long.parseLong(clock) - nanos.getAsLong() / 1_000_000);
@@ -51,7 +51,7 @@ public final class StartTimes {
     }
 
     /** Takes the status of a response, or of an operation in a batch. */
-    public void onStatus(int status) {
+    void onStatus(int status) {
         if (status == HttpURLConnection.HTTP_CLIENT_TIMEOUT) {
             resumeNanos = nanos.getAsLong() + SUSPENSION.toNanos();
         }

@@ -1,6 +1,5 @@
 package io.gramme.cli.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -28,10 +27,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record TargetCluster(List<URI> baseUris, @Nullable URI admin, Credentials credentials, boolean isFromProfile) {
     static final String DEFAULT_ENDPOINT = "http://127.0.0.1:7070";
+    static final int DATA_PORT = 7070;
 
     private static final String HTTP = "http";
     private static final String HTTPS = "https";
-    private static final int DATA_PORT = 7070;
+
     private static final int ADMIN_PORT = 7071;
 
     public TargetCluster(List<URI> baseUris, @Nullable URI admin, Credentials credentials) {
@@ -132,26 +132,12 @@ public record TargetCluster(List<URI> baseUris, @Nullable URI admin, Credentials
         }
     }
 
-    /** Parses an address that a node advertised, using the scheme with which that node was reached. */
-    public static URI parseAdvertised(String address, URI reachedAt) {
-        return parseAddress(address, reachedAt.getScheme(), DATA_PORT);
-    }
-
-    /** The data addresses of a ring's live members, with the scheme with which a node was reached. */
-    public static List<URI> liveEndpoints(JsonNode ring, URI reachedAt) {
-        return ring.path("members")
-                .valueStream()
-                .filter(member -> member.path("state").asText().equals("alive"))
-                .map(member -> parseAdvertised(member.path("data").asText(), reachedAt))
-                .toList();
-    }
-
     /** Parses a user-supplied address. */
     public static URI parseAddress(String text) {
         return parseAddress(text, HTTP, DATA_PORT);
     }
 
-    private static URI parseAddress(String text, String scheme, int port) {
+    static URI parseAddress(String text, String scheme, int port) {
         try {
             return NodeAddress.of(text, scheme, port);
         } catch (IllegalArgumentException e) {

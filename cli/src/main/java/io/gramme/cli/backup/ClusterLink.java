@@ -76,11 +76,7 @@ final class ClusterLink {
         this.tokenFile = tokenFile;
         this.token = tokenFile == null ? target.token() : TargetCluster.readValidToken(tokenFile);
         this.known = new KnownMembers(target.baseUris(), stateDirectory);
-        this.http = newHttp();
-    }
-
-    private NodeHttp newHttp() {
-        return new NodeHttp(timeout, target.credentials().withToken(token));
+        this.http = NodeHttp.of(target, timeout).renew(token);
     }
 
     Duration maxFeedSilence() {
@@ -111,7 +107,7 @@ final class ClusterLink {
         } catch (CommandFailure failure) {
             pollsSinceRing = 0;
             // A new client loads renewed certificates.
-            http = newHttp();
+            http = http.renew(token);
             throw failure;
         }
     }
@@ -121,7 +117,7 @@ final class ClusterLink {
             String current = tokenFile == null ? token : TargetCluster.readValidToken(tokenFile);
             if (!Objects.equals(current, token)) {
                 token = current;
-                http = newHttp();
+                http = http.renew(token);
             }
         } catch (CommandFailure beingReplaced) {
             // The previous token may still be valid; if it is not, the nodes report that.
@@ -171,7 +167,7 @@ final class ClusterLink {
 
     private void probe(Member member, CliResponse known) {
         try {
-            CliResponse ring = fetchRingAt(TargetCluster.parseAdvertised(member.dataAddress(), known.baseUri()));
+            CliResponse ring = fetchRingAt(http.advertised(member.dataAddress(), known.baseUri()));
             if (homeOf(known.json()).isOutdatedBy(homeOf(ring.json()))) {
                 members = addressesOf(ring.json(), ring.baseUri());
             }
@@ -194,7 +190,7 @@ final class ClusterLink {
                 epoch.length > 1 ? Integer.parseInt(epoch[0]) : 1, Long.parseLong(epoch[epoch.length - 1]), home);
     }
 
-    private static Addresses addressesOf(JsonNode ring, URI reachedAt) {
+    private Addresses addressesOf(JsonNode ring, URI reachedAt) {
         String home = Json.list(ring.path("regions"), Region::of).stream()
                 .filter(Region::home)
                 .map(Region::name)
@@ -218,7 +214,7 @@ final class ClusterLink {
         }
         all.removeAll(inHome);
         all.addAll(0, inHome);
-        Function<String, URI> parse = address -> TargetCluster.parseAdvertised(address, reachedAt);
+        Function<String, URI> parse = address -> http.advertised(address, reachedAt);
         return new Addresses(
                 inHome.stream().map(Member::dataAddress).map(parse).toList(),
                 all.stream().map(Member::dataAddress).map(parse).toList(),

@@ -23,7 +23,7 @@ final class RestartStatusPoller {
 
     RestartStatusPoller(CliContext cli) {
         this.cli = cli;
-        this.http = new NodeHttp(TIMEOUT, cli.target().credentials());
+        this.http = cli.pollingHttp(TIMEOUT);
     }
 
     /** @throws CommandFailure if no node is reachable, or the contacted node times out repeatedly */

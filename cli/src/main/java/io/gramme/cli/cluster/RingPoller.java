@@ -5,7 +5,6 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.Region;
-import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CommandFailure;
 import java.net.URI;
 import java.util.Arrays;
@@ -41,7 +40,7 @@ final class RingPoller {
             servingEndpoints = ring.regions().stream()
                     .filter(Region::isServing)
                     .flatMap(region -> region.endpoints().stream())
-                    .map(endpoint -> TargetCluster.parseAdvertised(
+                    .map(endpoint -> http.advertised(
                             URI.create(endpoint).getAuthority(), cli.baseUris().get(0)))
                     .toList();
         }

@@ -9,7 +9,6 @@ import io.gramme.cli.api.Member;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.Region;
-import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.ProgressBar;
@@ -225,9 +224,7 @@ final class WaitCommand implements Runnable {
                 return name + " is waiting for: gramme node undrain";
             }
             CliResponse response = http.send(
-                    TargetCluster.parseAdvertised(
-                            member.dataAddress(), cli.baseUris().get(0)),
-                    CliRequest.get("/v1/ring"));
+                    http.advertised(member.dataAddress(), cli.baseUris().get(0)), CliRequest.get("/v1/ring"));
             if (!response.isSuccess()) {
                 return name + " is not serving yet: " + response.failure().getMessage();
             }

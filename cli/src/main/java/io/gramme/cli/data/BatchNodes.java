@@ -6,28 +6,22 @@ import io.gramme.backup.format.KeyId;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.KeyName;
-import io.gramme.cli.api.NodeHttp;
+import io.gramme.cli.api.MemberRoutes;
 import io.gramme.cli.api.NodeHttp.CliRequest;
-import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.output.Json;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
-import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** The live members of a ring, as the receivers of a bulk write's batches. Thread-safe. */
 public final class BatchNodes {
-    private final NodeHttp http;
     private final String path;
-    private final List<URI> members;
-    private final List<URI> endpoints;
+    private final MemberRoutes members;
 
-    /** For each partition, the position of its first live owner in {@link #members}. */
+    /** For each partition, the position of its first live owner among the live members. */
     private final int[] firstOwners;
 
     /** @param results one for each operation, or a missing node if the whole batch failed */
@@ -39,11 +33,9 @@ public final class BatchNodes {
 
     /** @param timeout the longest time for one batch, unless the command's is shorter */
     public BatchNodes(CliContext cli, JsonNode ring, Duration timeout) {
-        this.http = cli.http(timeout);
         this.path = "/v1/batch?timeout="
                 + CliContext.formatDuration(Collections.min(List.of(cli.timeoutOr(timeout), timeout)));
-        this.endpoints = cli.baseUris();
-        this.members = TargetCluster.liveEndpoints(ring, endpoints.get(0));
+        this.members = new MemberRoutes(cli.http(timeout), ring);
         List<Integer> live = ring.path("members")
                 .valueStream()
                 .filter(member -> member.path("state").asText().equals("alive"))
@@ -71,14 +63,10 @@ public final class BatchNodes {
 
     /** Sends a batch, first to the live member at position {@code turn}. */
     public Response send(int turn, ArrayNode operations) {
-        List<URI> order = new ArrayList<>(members);
-        Collections.rotate(order, -turn);
         CliRequest request =
                 new CliRequest("POST", path, Map.of("Content-Type", "application/json"), Json.bytes(operations));
-        Response response = Response.of(http.send(
-                Stream.concat(order.stream(), endpoints.stream()).distinct().toList(), request));
-        response.results.forEach(
-                result -> http.startTimes().onStatus(result.path("status").asInt()));
+        Response response = Response.of(members.send(turn, request));
+        members.onBatch(response.batch, response.results);
         return response;
     }
 }

@@ -4,16 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.CollectionSupport;
+import io.gramme.cli.api.MemberRoutes;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.RetryPolicy;
-import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import java.net.URI;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class StepSender {
     private static final CliRequest RING_REQUEST = CliRequest.get("/v1/ring");
-    private static final int MAX_OTHER_NODES = 8;
 
     private final CliContext cli;
     private final NodeHttp http;
-    private final String clusterId;
-    private final Deque<URI> otherNodes = new ArrayDeque<>();
+    private final MemberRoutes members;
     private URI node;
     private boolean retried;
     private boolean isRateLimited;
@@ -37,16 +32,8 @@ final class StepSender {
         this.cli = cli;
         this.http = cli.http(Pager.TIMEOUT);
         CliResponse response = cli.send(RING_REQUEST).orFail();
-        JsonNode ring = response.json();
         this.node = response.baseUri();
-        this.clusterId = ring.path("cluster").asText();
-        // Other endpoints may be in other regions.
-        Stream<URI> configured = ring.path("regions").size() > 1 ? Stream.empty() : cli.baseUris().stream();
-        Stream.concat(configured, TargetCluster.liveEndpoints(ring, node).stream())
-                .filter(address -> !address.equals(response.baseUri()))
-                .distinct()
-                .limit(MAX_OTHER_NODES)
-                .forEach(otherNodes::add);
+        this.members = new MemberRoutes(http, response.json());
     }
 
     /** The address to which the next step goes. */
@@ -65,7 +52,7 @@ final class StepSender {
         CliResponse response = policy.send((number, headers) -> {
             if (number > 0 && !isRateLimited) {
                 retried = true;
-                switchNode();
+                node = members.after(node, step);
                 cli.console()
                         .note("retrying at " + node + " after: "
                                 + policy.failure().getMessage());
@@ -76,30 +63,6 @@ final class StepSender {
             return received;
         });
         return CollectionSupport.requireSupported(response).orFail().json();
-    }
-
-    /** Moves to the next node that responds, or stays if there is none. */
-    private void switchNode() {
-        for (int remaining = otherNodes.size(); remaining > 0; remaining--) {
-            URI candidate = otherNodes.remove();
-            if (servesThisCluster(candidate)) {
-                otherNodes.add(node);
-                node = candidate;
-                return;
-            }
-            otherNodes.add(candidate);
-        }
-    }
-
-    /** Behind a tunnel, a member's advertised address may lead to another cluster, which must not be cleared. */
-    private boolean servesThisCluster(URI candidate) {
-        try {
-            CliResponse response = cli.http().send(candidate, RING_REQUEST);
-            return response.isSuccess()
-                    && response.json().path("cluster").asText().equals(clusterId);
-        } catch (CommandFailure unreachable) {
-            return false;
-        }
     }
 
     /** The cursor of the step after this result, or {@code null} if the work is complete. */

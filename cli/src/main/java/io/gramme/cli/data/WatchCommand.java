@@ -57,7 +57,7 @@ public final class WatchCommand implements Callable<Integer> {
             throw CommandFailure.usage("--count is " + count + "; it must be at least 1");
         }
         KeyName name = strong.applyTo(key.parse());
-        NodeHttp http = new NodeHttp(POLL_TIMEOUT, cli.target().credentials());
+        NodeHttp http = cli.pollingHttp(POLL_TIMEOUT);
         Duration timeout = cli.timeoutOr(FOREVER);
         long startNanos = System.nanoTime();
         String lastState = null;

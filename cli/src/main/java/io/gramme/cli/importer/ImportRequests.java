@@ -5,30 +5,22 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.MemberRoutes;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.RetryPolicy;
 import io.gramme.cli.api.RetryPolicy.Wording;
-import io.gramme.cli.api.StartTimes;
-import io.gramme.cli.api.TargetCluster;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.client.GrammeClient;
-import io.gramme.client.GrammeException;
-import io.gramme.client.Outcome;
 import io.gramme.client.RetryRules;
-import io.gramme.client.transport.RawAnswer;
-import io.gramme.client.transport.RawRequest;
-import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,26 +42,21 @@ final class ImportRequests {
     /** The default timeout of one request. */
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
-    private final GrammeClient client;
-    private final Duration timeout;
     private final @Nullable String timeoutParameter;
-    private final StartTimes startTimes;
-    private final List<URI> nodes;
+    private final MemberRoutes members;
     private final List<NodeWindow> windows;
-    private final @Nullable String token;
+
     private final AtomicInteger nextNode = new AtomicInteger();
     private final Map<String, Optional<String>> siblingsSettings = new HashMap<>();
 
     ImportRequests(GrammeClient client, CliContext cli, JsonNode ring, int maxInFlight) {
-        this.client = client;
-        this.timeout = cli.timeoutOr(DEFAULT_TIMEOUT);
+        Duration timeout = cli.timeoutOr(DEFAULT_TIMEOUT);
         // A node accepts at most a minute.
         this.timeoutParameter = cli.timeout == null ? null : Math.min(timeout.toMillis(), 60_000) + "ms";
-        this.startTimes = cli.http().startTimes();
-        List<URI> liveMembers = TargetCluster.liveEndpoints(ring, cli.baseUris().get(0));
-        this.nodes = liveMembers.isEmpty() ? cli.baseUris() : liveMembers;
-        this.windows = nodes.stream().map(node -> new NodeWindow(maxInFlight)).toList();
-        this.token = cli.target().token();
+        this.members = new MemberRoutes(cli.http(timeout).over(client), ring);
+        this.windows = Stream.generate(() -> new NodeWindow(maxInFlight))
+                .limit(members.size())
+                .toList();
     }
 
     /**
@@ -104,7 +91,7 @@ final class ImportRequests {
 
     /** Returns a success or a 404. */
     CliResponse read(KeyName name, CliRequest request) {
-        CliResponse response = new RetryPolicy().outlastingOverload().send(new Attempts(request));
+        CliResponse response = new RetryPolicy().outlastingOverload().send(attempts(request));
         return response.status() == ExitCodes.HTTP_NOT_FOUND
                 ? response
                 : name.requireSupported(response).orFail();
@@ -122,7 +109,7 @@ final class ImportRequests {
         if (isRepeat) {
             rules.onResponseLost();
         }
-        Attempts attempts = new Attempts(request.withHeaders(Map.of("Idempotency-Key", requestId)));
+        RetryPolicy.Attempt attempts = attempts(request.withHeaders(Map.of("Idempotency-Key", requestId)));
         Wording wording = new Wording("the write", "not written", "run the same command again", name.strong());
         return requireSettled(
                 name,
@@ -159,7 +146,7 @@ final class ImportRequests {
     /** The next node in turn that has room for a request, if any has. */
     private int chooseNode() {
         int turn = nextNode.getAndIncrement();
-        for (int i = 0; i < nodes.size(); i++) {
+        for (int i = 0; i < windows.size(); i++) {
             if (window(turn + i).hasRoom()) {
                 return turn + i;
             }
@@ -172,55 +159,19 @@ final class ImportRequests {
     }
 
     /** Each request begins at the next node, and each of its repeats goes to the one after that. */
-    private final class Attempts implements RetryPolicy.Attempt {
-        private final int first = chooseNode();
-        private final CliRequest request;
-
-        Attempts(CliRequest request) {
-            this.request = token == null ? request : request.withHeaders(Map.of("Authorization", "Bearer " + token));
-        }
-
-        private URI node(int number) {
-            return nodes.get(Math.floorMod(first + number, nodes.size()));
-        }
-
-        private CompletableFuture<RawAnswer> exchange(int number, Map<String, String> headers) {
+    private RetryPolicy.Attempt attempts(CliRequest request) {
+        int first = chooseNode();
+        return (number, headers) -> {
             NodeWindow window = window(first + number);
+            boolean isBusy = false;
             window.acquire();
-            URI node = node(number);
             try {
-                return transmit(node, headers)
-                        .whenComplete((response, failure) -> window.release(failure == null
-                                && CliResponse.of(node, response).isBusy()));
-            } catch (RuntimeException notSent) {
-                window.release(false);
-                throw notSent;
+                CliResponse response = members.send(first + number, request.withHeaders(headers));
+                isBusy = response.isBusy();
+                return response;
+            } finally {
+                window.release(isBusy);
             }
-        }
-
-        private CompletableFuture<RawAnswer> transmit(URI node, Map<String, String> headers) {
-            byte[] body = Objects.requireNonNullElse(request.body(), new byte[0]);
-            Map<String, String> allHeaders =
-                    startTimes.add(node, request.withHeaders(headers), timeout).headers();
-            return client.exchange(node, new RawRequest(request.method(), request.path(), allHeaders, body), timeout)
-                    .thenApply(response -> {
-                        startTimes.onResponse(CliResponse.of(node, response));
-                        return response;
-                    });
-        }
-
-        @Override
-        public CliResponse send(int number, Map<String, String> headers) {
-
-            try {
-                return CliResponse.of(node(number), exchange(number, headers).join());
-            } catch (CompletionException e) {
-                boolean isUnsent = e.getCause() instanceof GrammeException failure && failure.outcome() == Outcome.NONE;
-                throw new CommandFailure(
-                        isUnsent || request.method().equals("GET") ? ExitCodes.UNAVAILABLE : ExitCodes.TIMEOUT,
-                        String.valueOf(
-                                Objects.requireNonNullElse(e.getCause(), e).getMessage()));
-            }
-        }
+        };
     }
 }

@@ -27,8 +27,8 @@ class FailoverIT {
     private static final CliRequest PUT = new CliRequest("PUT", "/v1/kv/b/k", Map.of(), new byte[] {1});
     private static final CliRequest GET = CliRequest.get("/v1/kv/b/k");
 
-    private final NodeHttp http =
-            new NodeHttp(Duration.ofSeconds(5), Credentials.NONE, new EndpointOrder(), this::readTimeout);
+    private final NodeHttp http = new NodeHttp(
+            Duration.ofSeconds(5), Credentials.NONE, new EndpointOrder(new MemberGuard()), this::readTimeout);
     private URI hungEndpoint;
     private int waitsForHungEndpoint;
     private FakeNode first;

@@ -104,14 +104,28 @@ class KnownMembersIT {
     }
 
     @Test
-    void leavesAnEndpointThatHasPassedToAnotherClusterWhileAMemberResponds() {
+    void leavesADepartedEndpointThatHasPassedToAnotherCluster() {
         replaceFounderWithSecond();
         serveRing(founder.on(READ, 200, Map.of(), "stranger"), "theirs", founder);
         founder.on("OPTIONS /v1/ring", 421, Map.of(), "{}").requests.clear();
-        serveRing(second, "ours", founder, second);
 
         assertThat(read()).isEqualTo("second");
         assertThat(founder.requests).extracting(FakeNode.Request::line).containsExactly("OPTIONS /v1/ring");
+    }
+
+    @Test
+    void failsIfTheOnlyEndpointLeadsToAnotherClusterWhileAMemberResponds() throws IOException {
+        replaceFounderWithSecond();
+        serveRing(founder.on(READ, 200, Map.of(), "new"), "theirs", founder);
+        founder.on("OPTIONS /v1/ring", 421, Map.of(), "{}");
+        serveRing(second, "ours", founder, second);
+
+        Result result = run("get", "b/k");
+
+        assertThat(result.code()).isEqualTo(ExitCodes.UNAVAILABLE);
+        assertThat(result.err()).contains("wrong-cluster");
+        Files.delete(Path.of(result.err().replaceFirst("(?s).*delete (.*?);.*", "$1")));
+        assertThat(read()).isEqualTo("new");
     }
 
     @Test

@@ -167,7 +167,7 @@ class NodeSelectionIT {
         InProcessCli.Result result = run("node", "drain", "n2");
         assertThat(result.code()).isEqualTo(ExitCodes.UNAVAILABLE);
         assertThat(result.err())
-                .contains("no admin address of the cluster can be reached from here: " + ClosedPort.ADDRESS)
+                .contains("no admin address of the cluster can be reached from here: http://" + ClosedPort.ADDRESS)
                 .contains("--admin");
     }
 

@@ -66,7 +66,7 @@ class ClearIT {
     private static List<String> stepRequests(FakeNode target) {
         return target.requests.stream()
                 .map(FakeNode.Request::line)
-                .filter(line -> !line.equals("GET /v1/ring"))
+                .filter(line -> !line.endsWith(" /v1/ring"))
                 .toList();
     }
 
