@@ -163,6 +163,8 @@ class Table:
         self.has_failed = False
 
     def run(self, first_node: subprocess.Popen[str]) -> None:
+        for deployment in TABLE if "cli" in self._clients else []:
+            self._run_commands(deployment)
         for deployment, client in itertools.product(TABLE, self._clients):
             self._open(deployment, client, "502")
             self._lay_out(deployment)
@@ -179,6 +181,22 @@ class Table:
         for deployment, client in itertools.product(TABLE, self._clients):
             self._lay_out(deployment)
             self._check(deployment, client, "kill", "ok")
+
+    def _run_commands(self, deployment: Deployment) -> None:
+        """Imports in batches and in single requests, and clears. The first write of each command gets a 502."""
+        options = [f"--endpoints={relay.url}" for relay in self._endpoints(deployment)]
+        options += [] if deployment.adds_token else [f"--token={TOKEN}"]
+        options += [f"--ca={TLS / 'ca.crt'}"] if deployment.has_tls else []
+        keys = [f"k{next(self._numbers)}" for _ in range(WRITES)]
+        (WORK / "records").write_text("".join(json.dumps({"id": key}) + "\n" for key in keys))
+        load = ["import", str(WORK / "records"), "--bucket=b", "--key-field=id", "--replace", "-y"]
+        for command in load, ["clear", "b", "-y"], [*load, "--outstanding=1"]:
+            self._lay_out(deployment)
+            Relay.fails_next_write.set()
+            run = subprocess.run([GRAMME, *command, *options], capture_output=True, text=True, check=False)
+            results = {run.stderr if run.returncode else "ok"}
+            verdict = self._judge(deployment, keys, results, "ok", 0 if command[0] == "clear" else WRITES)
+            print(f"{deployment.name:27} {'gramme ' + command[0]:15} {'502':13} {verdict or 'ok'}")
 
     def _endpoints(self, deployment: Deployment) -> list[Relay]:
         return [self._proxies[deployment.name]] if deployment.proxy else self._advertised
@@ -200,15 +218,24 @@ class Table:
     def _check(
         self, deployment: Deployment, client: str, event: str, expected: str, is_preparation: bool = False
     ) -> None:
-        keys = [f"k{next(self._numbers)}" for _ in range(WRITES)]
+        # A command ends with its first failed write.
+        count = 1 if client == "cli" and expected != "ok" else WRITES
+        keys = [f"k{next(self._numbers)}" for _ in range(count)]
         results = self._clients[client].write(f"{deployment.name} {event}", keys)
+        verdict = self._judge(deployment, keys, results, expected, WRITES if expected == "ok" else 0)
+        if verdict or not is_preparation:
+            moment = f"before {event}" if is_preparation else event
+            print(f"{deployment.name:27} {client:15} {moment:13} {verdict or expected}")
+
+    def _judge(self, deployment: Deployment, keys: list[str], results: set[str], expected: str, stored: int) -> str:
+        """Returns the faults, or an empty string."""
         here, there = (
             sum(status(node, PORT, f"/v1/kv/b/{key}") in (200, 300) for key in keys) for node in (NODES[2], OTHER)
         )
         is_exposed = deployment.has_tls or deployment.advertised == [OTHER]
         problems = {
             f"the results are {sorted(results)}": results != {expected},
-            f"the cluster has {here} of {WRITES} writes": here != (WRITES if expected == "ok" else 0),
+            f"the cluster has {here} of {WRITES} writes": here != stored,
             f"the other cluster has {there} writes": there > 0,
             "the token went to an advertised address": is_exposed and any(r.has_seen_token for r in self._advertised),
             "no request got the 502": Relay.fails_next_write.is_set(),
@@ -216,9 +243,7 @@ class Table:
         Relay.fails_next_write.clear()
         verdict = "; ".join(text for text, has_occurred in problems.items() if has_occurred)
         self.has_failed |= bool(verdict)
-        if verdict or not is_preparation:
-            moment = f"before {event}" if is_preparation else event
-            print(f"{deployment.name:27} {client:15} {moment:13} {'FAILED: ' + verdict if verdict else expected}")
+        return verdict and f"FAILED: {verdict}"
 
 
 def background(function: Callable[..., object], *arguments: object) -> None:
@@ -271,6 +296,7 @@ def main() -> bool:
         "python": python,
         "python-asyncio": [*python, "--asyncio"],
         "typescript": ["node", f"{PACKAGE}/test/driver.js"],
+        "cli": ["java", "-XX:TieredStopAtLevel=1", "-cp", os.environ["CLI_CLASSPATH"], "io.gramme.cli.api.CliDriver"],
     }
     with ExitStack() as processes:
         first, *_ = [start_node(processes, node, NODES) for node in NODES]
