@@ -96,6 +96,46 @@
     - {fault: respond, to: /v1/kv/, node: 3, always: true, status: 503, problem: &draining {type: draining, outcome: none, retryable: true}}
     - {call: get, key: k, despite: draining, expect: v}
 
+- name: proxy-is-switched-while-it-is-down
+  rule: 16
+  needs: discovery
+  balancer: true
+  steps:
+    - *ring
+    - {call: put, key: k, value: v}
+    - {fired: ring}
+    - {fault: drop-request, to: ., node: 3, always: true, ring: true, as: down}
+    - {call: get, key: k, despite: transport, expect: v}
+    - {call: put, key: k<i>, value: v, times: 10}
+    - &switch {fault: edit, to: ., node: 3, always: true, ring: true, requestHeaders: *stranger}
+    - {release: down}
+    - &refused {call: put, key: new, value: v, error: {type: wrong-cluster}}
+    - &absent {http: "GET /v1/kv/<id>/new?r=3", expect: {status: 404}}
+
+- name: proxy-is-switched-after-its-node-could-not-serve
+  rule: 16
+  needs: discovery
+  balancer: true
+  steps:
+    - {call: put, key: k, value: v}
+    - {fault: respond, to: /v1/kv/, node: 3, always: true, status: 503, problem: *draining, as: drain}
+    - {call: get, key: k, despite: draining, expect: v}
+    - {call: put, key: k<i>, value: v, times: 10}
+    - *switch
+    - {release: drain}
+    - *refused
+    - *absent
+
+# A gateway may replace the client's token with one that may write.
+- name: members-refuse-the-call
+  rule: 16
+  balancer: true
+  steps:
+    - {fault: respond, to: ^PUT, node: <i>, times: 3, always: true, optional: true, status: 403, problem: {type: forbidden}}
+    - {call: get, key: k, times: 10}
+    - {fault: respond, to: ^PUT, node: 3, status: 503, problem: *draining}
+    - {call: put, key: k<i>, value: v, times: 5}
+
 - name: members-refuse-the-credentials
   rule: 16
   balancer: true

@@ -23,7 +23,8 @@ class Handler(BaseHTTPRequestHandler):
             self.close_connection = True
             return
         status, headers, content = response
-        data = b"" if self.command == "HEAD" else json.dumps(content).encode() + b"\n"
+        encoded = content if isinstance(content, bytes) else json.dumps(content).encode() + b"\n"
+        data = b"" if self.command == "HEAD" else encoded
         self.send_response(status)
         defaults = {"Gramme-Api": 1, "Gramme-Request-Id": "r", "Gramme-Since": 1, "Gramme-Version": 1}
         for name, value in {**defaults, **headers, "Content-Length": len(data)}.items():

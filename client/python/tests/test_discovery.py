@@ -1,6 +1,7 @@
 """Members and addresses that the client discovers, on stand-ins for nodes."""
 
 import asyncio
+import json
 import os
 import socket
 import threading
@@ -11,7 +12,9 @@ import pytest
 from conftest import FakeNode
 
 import gramme
-from gramme import _discovery
+from gramme import _discovery, _feed
+from gramme._effects import Pool
+from gramme._endpoints import State
 
 both_modes = pytest.mark.parametrize("kind", [gramme.Client, gramme.AsyncClient])
 
@@ -346,3 +349,72 @@ def test_overloaded_member_of_the_zone_loses_its_preference(start):
         assert sum("/kv/" in each.target for each in near.requests) < 20
 
     run(gramme.Client, seed.address, scenario, zone="b")
+
+
+def test_call_that_is_refused_learns_the_cluster(start):
+    node = start()
+    respond, refusal = node.respond, {"type": "precondition-failed", "outcome": "none", "retryable": False}
+    epoch = {"Gramme-Ring-Epoch": "1"}
+    results = {"results": [{"status": 412, "problem": refusal}]}
+
+    def refuse(request):
+        if request.target == "/v1/ring":
+            return respond(request)
+        return (200, epoch, results) if request.method == "POST" else (412, epoch, refusal)
+
+    node.respond = refuse
+    with node.client() as db:
+        with pytest.raises(gramme.GrammeError):
+            db.bucket("b").put("k", 1)
+        assert db._core.directory.identity
+    with node.client() as db:
+        batch = db.batch()
+        batch.put(db.bucket("b"), "k", 1)
+        with pytest.raises(gramme.GrammeError):
+            batch.send()
+        assert db._core.directory.identity
+
+
+def test_working_endpoint_is_not_looked_up_again(start, monkeypatch):
+    node = start()
+    monkeypatch.setattr(_discovery, "_MAX_INTERVAL_SECONDS", 0)
+    with gramme.Client(f"localhost:{node.server_port}", timeout=45, attempt_timeout=45) as db:
+        db.bucket("b").get("k")
+        lookups, resolve = [], _discovery.Resolve
+        monkeypatch.setattr(_discovery, "Resolve", lambda *name: lookups.append(name) or resolve(*name))
+        node.requests.clear()
+        db.bucket("b").get("k")
+        assert (node.requests[-1].target, lookups) == ("/v1/ring", [])
+
+
+def test_probe_without_time_does_not_show_that_a_proxy_is_unreachable(start):
+    balancer, _ = start(), start()
+    balancer.ring.remove(balancer)
+    with balancer.client() as db:
+        db.bucket("b").get("k")
+        core, has_ended = db._core, threading.Event()
+        (proxy,) = core.directory.configured
+        balancer.respond, proxy.state = lambda _: has_ended.wait(45) and None, State.SILENT
+        core.runtime.run(core.discovery.find_alternative([proxy.url], Pool.CALLS, time.monotonic()))
+        has_ended.set()
+        assert not core.directory.permitted
+
+
+def test_feed_returns_to_its_proxy(start, monkeypatch):
+    monkeypatch.setattr(_feed, "_DETOUR_SECONDS", 0)
+    balancer, member = start(), start()
+    balancer.ring.remove(balancer)
+    respond = member.respond
+
+    def many_pages(request):
+        status, headers, body = respond(request)
+        return status, headers, (json.dumps(body).encode() + b"\n") * 100 if "changes" in request.target else body
+
+    member.respond = many_pages
+    with balancer.client() as db:
+        db.bucket("b").get("k")
+        balancer.is_down = True
+        pages = db.bucket("b").changes()
+        assert next(pages).cursor == member.address
+        balancer.is_down = False
+        assert [next(pages).cursor for _ in range(2)] == [member.address, balancer.address]

@@ -122,8 +122,9 @@ export class Attempts {
     const cluster = this.#cluster;
     cluster.checkActive(this.#signal);
     const time = now();
+    const proxy = cluster.endpoints.untriedProxy(this.#tried, time, Boolean(call.waitMs));
     cluster.probeStalledEndpoints(time);
-    const endpoint = cluster.endpoints.choose(this.#tried, time);
+    const endpoint = proxy ?? cluster.endpoints.choose(this.#tried, time);
     this.#tried.push(endpoint);
     const send = (traceparent?: string) =>
       this.#sendTo(endpoint, traceparent ? {...call, headers: {...call.headers, traceparent}} : call, time);
@@ -180,7 +181,7 @@ export class Attempts {
           }),
         (cause: unknown) =>
           end(() => {
-            this.#failsOver = !exchange.maybeSent || (endpoint.isProxy && endpoint.state === "bypassed");
+            this.#failsOver = !exchange.maybeSent;
             endpoint.onForeignResult(false);
             if (!exchange.maybeSent) {
               cluster.endpoints.onGone(endpoint);
@@ -252,7 +253,7 @@ export class Attempts {
     const {endpoints, hedging, maxAttempts} = this.#cluster;
     const delayMs = Math.ceil((latency?.delayMs ?? Infinity) * 2 ** this.#hedges);
     const mayHedge = this.#failures === this.#hedges && this.#hedges < Math.min(MAX_HEDGES, maxAttempts - 1);
-    if (!mayHedge || delayMs > limitMs / 2 || !hedging?.hasToken) {
+    if (!mayHedge || endpoint.isBypassed || delayMs > limitMs / 2 || !hedging?.hasToken) {
       return undefined;
     }
     if (call.change && !(endpoint.hasRecentTime(time + delayMs) && endpoints.hasAlternative(this.#tried, time))) {
@@ -351,8 +352,17 @@ export class Attempts {
     if (call.accepts?.includes(type)) {
       return reply;
     }
+    if ((status === 401 || status === 403) && this.#returnsToProxy(endpoint)) {
+      return transportError(endpoint, `the member refused the call as ${type}`, "none");
+    }
     const retryAfterMs = Number(headers["retry-after"]) * 1000 || undefined;
     return problemError(problem, {status, node, requestId, retryAfterMs});
+  }
+
+  /** A gateway may add credentials, so a member's refusal is final only if the gateway cannot take the call. */
+  #returnsToProxy(member: Endpoint): boolean {
+    const {endpoints, maxAttempts} = this.#cluster;
+    return this.#failures + 2 < maxAttempts && endpoints.isDetour(member) && endpoints.endReferrals();
   }
 
   /** Records whether the last attempt's node has served it. One that responds but cannot serve loses its turn. */
@@ -403,7 +413,9 @@ export class Attempts {
     const fenceMs = error.outcome === "none" ? 0 : Math.ceil(this.#mayStartUntil - now());
     const pauseMs = Math.max(isOverloaded ? this.#overloadPauseMs(error) : this.#pauseMs(error), fenceMs);
     const end = Math.min(this.#deadline, isChange ? this.#startedAt + RETRY_WINDOW_MS : Infinity);
-    const isFree = this.#failsOver || isExcused || isOverloaded || error.status === 429;
+    const leavesProxy =
+      failed?.isBypassed && this.#tried.indexOf(failed) === this.#tried.length - 1 && cluster.endpoints.goesAround;
+    const isFree = this.#failsOver || isExcused || isOverloaded || error.status === 429 || leavesProxy;
     if (now() + pauseMs >= end || !(isFree || cluster.budget.allowsRetry())) {
       return false;
     }

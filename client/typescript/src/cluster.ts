@@ -113,7 +113,7 @@ export class Cluster implements AttemptContext {
 
   async #probe(endpoint: Endpoint): Promise<void> {
     const {headers} = await this.askRing(endpoint, "HEAD", this.headers({}));
-    if (headers["gramme-request-id"] === undefined) {
+    if (headers["gramme-request-id"] === undefined && !endpoint.isBypassed) {
       endpoint.onFailed();
     } else {
       endpoint.isStalled = false;

@@ -17,6 +17,8 @@ export interface Waiter {
 export interface DiscoveryContext {
   readonly endpoints: Endpoints;
   readonly transport: Transport;
+  readonly timeoutMs: number;
+  readonly attemptTimeoutMs: number;
   askRing(endpoint: Endpoint, method: string, headers: Record<string, string>, waiter?: Waiter): Promise<RawResponse>;
   headers(own: Record<string, string>): Record<string, string>;
   warn(message: string): void;
@@ -75,19 +77,33 @@ export class Discovery {
     this.#update();
     for (const proxy of endpoints.configured) {
       if (proxy.isProxy && proxy.state === "silent" && this.#members.size > 0) {
-        const waiter = nextStep();
-        const response = await this.#client.askRing(proxy, "OPTIONS", {...this.identity}, waiter).catch(ignore);
-        if (response) {
-          proxy.state = response.status === 421 ? "foreign" : "responds";
-        } else if (!waiter.signal?.aborted) {
-          proxy.state = "bypassed";
-        }
+        await this.#check(proxy, nextStep());
       }
     }
     const waiter = nextStep();
     for (const reserve of this.#unconfirmed()) {
       if (now() < waiter.deadline && !endpoints.hasAlternative(tried, now())) {
         await this.#confirm(reserve, waiter).catch(ignore);
+      }
+    }
+  }
+
+  /** Determines whether a proxy is unreachable. If the call has too little time for that, it goes on in the background. */
+  async #check(proxy: Endpoint, waiter?: Waiter): Promise<void> {
+    const client = this.#client;
+    const startedAt = now();
+    const limitMs = waiter ? waiter.deadline - startedAt : client.timeoutMs;
+    const response = await client.askRing(proxy, "OPTIONS", {...this.identity}, waiter).catch(ignore);
+    const hasHung = now() - startedAt >= 0.9 * limitMs - 1;
+    if (response) {
+      proxy.state = response.status === 421 ? "foreign" : "responds";
+    } else if (waiter && hasHung && limitMs < Math.min(client.attemptTimeoutMs / 2, client.timeoutMs / 8)) {
+      void this.#check(proxy);
+    } else if (proxy.state === "silent" && !waiter?.signal?.aborted) {
+      proxy.state = "unreachable";
+      proxy.isStalled = false;
+      if (hasHung) {
+        proxy.onStalled();
       }
     }
   }
@@ -105,7 +121,7 @@ export class Discovery {
     }
     // A node that has left the ring receives no newer ones.
     if (
-      source.state === "bypassed" &&
+      source.state === "referring" &&
       (termOf(epoch) - termOf(this.#epoch) || numberOf(epoch) - numberOf(this.#epoch)) < 0
     ) {
       return;

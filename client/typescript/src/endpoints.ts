@@ -4,6 +4,8 @@ import {now} from "./waiting.js";
 const FIRST_REST_MS = 250;
 const MAX_REST_MS = 5000;
 const TIME_LIFETIME_MS = 60_000;
+/** If a stalled endpoint's probe is overdue by more, the client has been idle, and knows nothing about that endpoint. */
+const PROBE_DELAY_MS = 1000;
 /** With these, a node of the client's own cluster refers it to the other members, even through a proxy. */
 const REFERRALS = new Set<unknown>(["draining", "region-not-serving", "not-enough-replicas"]);
 
@@ -20,10 +22,11 @@ export class Endpoint {
   /** The addresses that this configured endpoint had when a ring last listed it. */
   listedAt: readonly string[] = [];
   /**
-   * It is `silent` after an attempt without a response, which may concern only one connection. It is `bypassed` if a
-   * new connection got no response either, or the node behind it cannot serve, and `foreign` in another cluster.
+   * It is `silent` after an attempt without a response, which may concern only one connection. It is `unreachable` if a
+   * new connection got no response either, `referring` if the node behind it cannot serve, and `foreign` in another
+   * cluster.
    */
-  state: "responds" | "silent" | "bypassed" | "foreign" = "responds";
+  state: "responds" | "silent" | "unreachable" | "referring" | "foreign" = "responds";
   zone: string | undefined;
   /** Whether its failure has been logged. */
   isReported = false;
@@ -69,6 +72,10 @@ export class Endpoint {
     return this.#restMs > 0;
   }
 
+  get isBypassed(): boolean {
+    return this.isProxy && (this.state === "unreachable" || this.state === "referring");
+  }
+
   isAvoided(time: number): boolean {
     return this.isStalled || this.restsUntil > time;
   }
@@ -110,7 +117,7 @@ export class Endpoint {
   onForeignResult(hasResponded: boolean): void {
     if (hasResponded && this.state !== "foreign") {
       this.state = "responds";
-    } else if (this.state === "responds") {
+    } else if (this.state === "responds" || this.state === "referring") {
       this.state = "silent";
     }
   }
@@ -118,7 +125,7 @@ export class Endpoint {
   /** Records the problem type of a node's response, if any. A node that is starting may not know its cluster yet. */
   onNodeResult(type: string | undefined): void {
     if (type !== "starting") {
-      this.state = type === "wrong-cluster" ? "foreign" : REFERRALS.has(type) ? "bypassed" : "responds";
+      this.state = type === "wrong-cluster" ? "foreign" : REFERRALS.has(type) ? "referring" : "responds";
     }
   }
 
@@ -165,12 +172,18 @@ export class Endpoints {
     this.#turn = Math.floor(Math.random() * list.length);
   }
 
+  /** The endpoints that decide whether members may be used. There are none while one endpoint is a member. */
+  get #proxies(): readonly Endpoint[] {
+    const current = this.configured.filter(({isUsable}) => isUsable);
+    return current.every(({isProxy, state}) => isProxy || state === "foreign") ? current : [];
+  }
+
   /** The reserves that the configured endpoints permit at present, whether or not they are confirmed. */
   get permitted(): readonly Endpoint[] {
-    const current = this.configured.filter(({isUsable}) => isUsable);
-    const own = current.filter(({state}) => state !== "foreign");
-    const mayUseMembers = own.some(({isProxy}) => !isProxy) || current.every(({state}) => state === "bypassed");
-    return current.length > 0 && own.length === 0 ? [] : this.reserves.filter(({host}) => mayUseMembers || host);
+    const proxies = this.#proxies;
+    const mayUseMembers = proxies.every(({isBypassed}) => isBypassed);
+    const isSwitched = proxies.length > 0 && proxies.every(({state}) => state === "foreign");
+    return isSwitched ? [] : this.reserves.filter(({host}) => mayUseMembers || host);
   }
 
   /** The usable endpoints, of which there is at least one. */
@@ -183,14 +196,42 @@ export class Endpoints {
   #group(tried: readonly Endpoint[], time: number): readonly Endpoint[] {
     const {configured, zone} = this;
     const near = zone ? this.all.filter((endpoint) => endpoint.zone === zone) : [];
-    const bypassed = configured.filter(({isProxy, state}) => isProxy && state === "bypassed");
-    for (const preferred of [bypassed, near]) {
-      if (preferred.some((endpoint) => !tried.includes(endpoint) && !endpoint.isAvoided(time))) {
-        return preferred;
-      }
+    if (near.some((endpoint) => !tried.includes(endpoint) && !endpoint.isAvoided(time))) {
+      return near;
     }
     const areWell = configured.every(({isUsable, isFailing}) => isUsable && !isFailing);
     return areWell && tried.length < configured.length ? configured : this.all;
+  }
+
+  /** Whether no endpoint can serve, and a member is ready to stand in. */
+  get goesAround(): boolean {
+    return (
+      this.configured.every(({isBypassed, isUsable}) => isBypassed || !isUsable) &&
+      this.reserves.some(({isUsable}) => isUsable)
+    );
+  }
+
+  /** Whether this is a member that stands in for the proxies. */
+  isDetour(endpoint: Endpoint): boolean {
+    return endpoint.host === undefined && this.reserves.includes(endpoint) && this.#proxies.length > 0;
+  }
+
+  /** Returns the calls to the proxies that have referred them to the members, if there are any. */
+  endReferrals(): boolean {
+    const referring = this.#proxies.filter(({state}) => state === "referring");
+    referring.forEach((proxy) => (proxy.state = "responds"));
+    return referring.length > 0;
+  }
+
+  /** A proxy may have been switched since the last call, so each call tries it, unless it has just hung. */
+  untriedProxy(tried: readonly Endpoint[], time: number, isLongPoll: boolean): Endpoint | undefined {
+    if (!this.goesAround) {
+      return undefined;
+    }
+    const hasHung = ({isStalled, restsUntil}: Endpoint) =>
+      isStalled && (isLongPoll || time < restsUntil + PROBE_DELAY_MS);
+    const proxy = this.#proxies.find((each) => !tried.includes(each) && !hasHung(each));
+    return proxy && Object.assign(proxy, {isStalled: false});
   }
 
   /** A reserve whose node is gone must be confirmed again before it receives the token. */

@@ -55,6 +55,8 @@ type Line =
   | {type: "synced"}
   | {type: "error"; problem: Record<string, unknown>};
 
+/** A feed that has gone around a proxy reconnects this often, because only a new connection tries the proxy. */
+const DETOUR_MS = 10_000;
 const checkOptions = only("from cursor prefix part strong follow heartbeatMs signal onRetry");
 
 /** Yields the complete pages of a feed, and reconnects with the last cursor (rule 11). */
@@ -74,6 +76,7 @@ export async function* feed<T>(scope: Scope<T>, options: FeedOptions): AsyncGene
       const stream = {...call, isUntimed: true, isStream: true, isDedicated: true, avoid: endpoint};
       reply = await cluster.send(stream, {signal});
       endpoint = reply.endpoint;
+      const openedAt = now();
       let pages = 0;
       for await (const page of pagesOf(scope, reply, 3 * heartbeatMs, signal)) {
         cursor = page.cursor;
@@ -84,6 +87,9 @@ export async function* feed<T>(scope: Scope<T>, options: FeedOptions): AsyncGene
         yield page;
         if (follow === false && page.caughtUp) {
           return;
+        }
+        if (pages > 1 && now() - openedAt >= DETOUR_MS && cluster.endpoints.isDetour(endpoint)) {
+          break;
         }
       }
     } catch (thrown) {

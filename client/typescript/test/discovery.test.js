@@ -197,6 +197,35 @@ test("a feed follows the replacement of its only node", async (t) => {
   await pages.return();
 });
 
+test("a feed returns to its proxy", async (t) => {
+  const start = cluster(t);
+  const [balancer, member] = [await start(), await start()];
+  balancer.ring.delete(balancer);
+  const {db, until} = connect(t, balancer.data);
+  await until(() => balancer.requests.some(({url}) => url === "/v1/ring"));
+  balancer.isDown = true;
+  await until(
+    (server) => server === member.data,
+    () =>
+      db
+        .bucket("b")
+        .get("k")
+        .then(({value}) => value, String),
+  );
+  for (const node of [balancer, member]) {
+    const page = `${JSON.stringify({type: "cursor", cursor: node.data, silent: []})}\n`;
+    node.respond = (headers) => [200, page.repeat(100), headers];
+  }
+  const pages = db.bucket("b").changes({signal: AbortSignal.timeout(45_000)});
+  const next = async () => (await pages.next()).value.cursor;
+  assert.equal(await next(), member.data);
+  balancer.isDown = false;
+  const realNow = performance.now.bind(performance);
+  t.mock.method(performance, "now", () => realNow() + 10_000);
+  assert.deepEqual([await next(), await next()], [member.data, balancer.data]);
+  await pages.return();
+});
+
 test("an overloaded member of the zone loses its preference", async (t) => {
   const start = cluster(t);
   const [seed, near] = [await start(), await start({zone: "b"})];

@@ -237,7 +237,10 @@ class AsyncioRuntime:
     def _new_session(self, pool: Pool) -> aiohttp.ClientSession:
         limit, tls = self._settings.connections_per_endpoint.get(pool, 0), self._settings.tls or True
         return aiohttp.ClientSession(
-            connector=_Connector(limit=0, limit_per_host=limit, ssl=tls, force_close=pool is Pool.PROBES),
+            # A new connection must follow a name that has just moved.
+            connector=_Connector(
+                limit=0, limit_per_host=limit, ssl=tls, force_close=pool is Pool.PROBES, use_dns_cache=False
+            ),
             headers=self._settings.headers,
             cookie_jar=aiohttp.DummyCookieJar(),
             middlewares=(_send_once,),

@@ -215,8 +215,7 @@ class _Batch(Bound[M]):
             yield from self._complete(attempts, pending)
             if error := next((each.result.error for each in pending if each.result.error), None):
                 attempts.report(error)
-            else:
-                yield from attempts.discover()
+            yield from attempts.discover()
 
         return attempts.observe("POST", "/v1/batch", run())
 

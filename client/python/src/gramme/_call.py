@@ -12,7 +12,7 @@ from typing import Any
 
 from ._core import Core, Sender, new_id
 from ._effects import NoResponse, Op, Pool, Response, Send, Sleep, T
-from ._endpoints import WRONG_CLUSTER, Endpoint, State
+from ._endpoints import WRONG_CLUSTER, Endpoint
 from ._errors import GrammeError, Outcome, TransportError, from_problem, least_certain
 from ._hedging import MAX_HEDGES, Latency
 from ._observer import Observer
@@ -118,13 +118,17 @@ class Attempts:
 
     def send(self, call: Call) -> Op[Response]:
         """Makes one attempt. Returns a success or the absence of a key, and raises any other result."""
+        core = self._core
+        if not self._tried and core.directory.has_unchecked_proxy:
+            # The last call had no time left to check the proxy.
+            yield from core.discovery.find_alternative((), self._pool, self._deadline)
         if self._observer:
-            return self._observer.attempt(partial(self._send, call), lambda: self.endpoint.url)
-        return self._send(call, {})
+            return (yield from self._observer.attempt(partial(self._send, call), lambda: self.endpoint.url))
+        return (yield from self._send(call, {}))
 
     def _send(self, call: Call, trace: dict[str, str]) -> Op[Response]:
         core, now = self._core, monotonic()
-        endpoint = self.endpoint = core.choose(self._tried, now)
+        endpoint = self.endpoint = core.choose(self._tried, now, call.wait > 0)
         self._sent, self._has_lost_turn = now, False
         if core.closed:
             raise GrammeError("the client is closed", "closed")
@@ -172,6 +176,8 @@ class Attempts:
             self.on_result(error)
             if error.type == "key-not-found" and call.kind is Kind.READ:
                 return result
+            if error.status in (401, 403) and self._returns_to_proxy():
+                error = TransportError(f"the member refused the call: {error}", "transport", retryable=True)
         else:
             error = _transport_error(result)
             endpoint.on_foreign_result(result)
@@ -179,8 +185,7 @@ class Attempts:
         if delay and call.kind is not Kind.READ and error.outcome != "none":
             self._not_before = now + delay
         is_unsent = isinstance(result, NoResponse) and not result.maybe_sent
-        is_bypassed = endpoint.is_proxy and endpoint.state is State.BYPASSED and isinstance(result, NoResponse)
-        self._fails_over = error.type in _NOT_SERVING or is_unsent or is_bypassed
+        self._fails_over = error.type in _NOT_SERVING or is_unsent
         is_only_late = delay and is_late and endpoint.responded > now
         # Calls in flight fail together, so only the first stall lengthens the rest.
         if (self._fails_over or isinstance(error, TransportError)) and not (endpoint.is_stalled or is_only_late):
@@ -203,6 +208,11 @@ class Attempts:
         elif core.hedging and error.type == "overloaded":
             core.hedging.on_overload()
         raise error
+
+    def _returns_to_proxy(self) -> bool:
+        """A gateway may add credentials, so a member's refusal is final only if the gateway cannot take the call."""
+        directory, has_attempts = self._core.directory, self._failures + 2 < self._core.settings.max_attempts
+        return has_attempts and directory.is_detour(self.endpoint) and directory.end_referrals()
 
     def on_result(self, error: GrammeError | None) -> None:
         """Records whether the last attempt's node has served it. One that responds but cannot serve loses its turn."""
@@ -245,6 +255,7 @@ class Attempts:
         delay: float = latency.delay * 2**self._hedges
         if (
             delay > limit / 2
+            or endpoint.is_bypassed
             or self._failures + 1 >= core.settings.max_attempts
             or (call.kind is not Kind.READ and not endpoint.has_recent_time(now + delay))
             or not core.has_alternative(endpoint, now)
@@ -282,6 +293,7 @@ class Attempts:
         is_overloaded = error.type == "overloaded"
         self._excused += is_excused or (is_overloaded and not core.settings.has_attempt_limit)
         if not error.retryable or self._failures - self._excused >= core.settings.max_attempts:
+            yield from self.discover()
             return False
         if self._has_lost_turn:
             yield from self.discover()
@@ -293,7 +305,9 @@ class Attempts:
         end = self._deadline if kind is Kind.READ else min(self._deadline, self._started + _RETRY_WINDOW_SECONDS)
         if is_overloaded:
             seconds = max(self._overload_pause(error), self._not_before - monotonic())
+        leaves_proxy = self.endpoint.is_bypassed and self._tried.count(self.endpoint.url) == 1
         is_free = fails_over or is_excused or is_overloaded or error.status == 429
+        is_free |= leaves_proxy and core.directory.goes_around
         if monotonic() + seconds >= end or not (is_free or core.take_retry_token()):
             return False
         yield Sleep(seconds)

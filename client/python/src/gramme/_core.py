@@ -96,10 +96,10 @@ class Core:
     def endpoints(self) -> list[Endpoint]:
         return self.directory.usable
 
-    def choose(self, tried: Sequence[str], now: float) -> Endpoint:
+    def choose(self, tried: Sequence[str], now: float, is_long_poll: bool = False) -> Endpoint:
         """Takes turns among the endpoints, preferring untried ones and then those that are not being avoided."""
         self._turn += 1
-        endpoints = self.directory.candidates(tried, now)
+        endpoints = self.directory.candidates(tried, now, is_long_poll)
         endpoint = endpoints[self._turn % len(endpoints)]
         if not tried and not endpoint.is_avoided(now):
             return endpoint
@@ -138,7 +138,7 @@ class Core:
         except AuthError:
             return
         result = yield endpoint.send("HEAD", "/v1/ring", headers, Pool.CALLS, self.settings.attempt_timeout)
-        if isinstance(result, Response) and "Gramme-Request-Id" in result.headers:
+        if isinstance(result, Response) and ("Gramme-Request-Id" in result.headers or endpoint.is_bypassed):
             endpoint.end_stall()
         else:
             endpoint.avoid(monotonic())

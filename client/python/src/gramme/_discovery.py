@@ -24,6 +24,8 @@ _MIN_INTERVAL_SECONDS = 1
 _MAX_INTERVAL_SECONDS = 30
 _OPTIONAL_PROBE_SECONDS = 0.25
 """A call that has its result waits no longer for members, which may be unreachable."""
+_MIN_PROOF_SHARE = 1 / 8
+"""A probe that gets less of the client's timeout and has no response does not show that a proxy is unreachable."""
 
 
 class Discovery:
@@ -51,9 +53,12 @@ class Discovery:
         if (self._interval == math.inf and not self._members) or now >= deadline:
             return
         self._fetched, deadline = now, min(deadline, now + self._settings.attempt_timeout)
+        former = self._members
         if not self._adopt(source, (yield from self._ask(source, "GET", pool, deadline))):
             return
-        yield from self._update(deadline)
+        # A lookup can block beyond the deadline, so a client that needs only its endpoints avoids it.
+        if self._members != former or self._endpoints.reserves.get(source.url) is source:
+            yield from self._update(deadline)
         is_orphaned = not any(each.is_usable for each in self._endpoints.configured)
         deadline = min(deadline, monotonic() + _OPTIONAL_PROBE_SECONDS)
         for reserve in self._unconfirmed():
@@ -69,17 +74,26 @@ class Discovery:
             yield from self._update(self._halfway(deadline))
         for proxy in endpoints.configured:
             if proxy.is_proxy and proxy.state is State.SILENT and self._members:
-                result = yield from self._ask(proxy, "OPTIONS", Pool.PROBES, self._halfway(deadline))
-                if isinstance(result, Response):
-                    proxy.state = State.FOREIGN if result.status == WRONG_CLUSTER else State.RESPONDS
-                elif proxy.state is State.SILENT:
-                    proxy.state = State.BYPASSED
+                yield from self._check(proxy, self._halfway(deadline))
         if any(each.is_usable and each.url not in tried and not each.is_avoided(now) for each in endpoints.permitted):
             return
         deadline = self._halfway(deadline)
         for reserve in self._unconfirmed():
             if (yield from self._confirm(reserve, pool, deadline)):
                 return
+
+    def _check(self, proxy: Endpoint, deadline: float) -> Op[None]:
+        """Determines whether a proxy is unreachable."""
+        started, settings = monotonic(), self._settings
+        result = yield from self._ask(proxy, "OPTIONS", Pool.PROBES, deadline)
+        elapsed = monotonic() - started
+        has_hung = elapsed >= 0.9 * (deadline - started)
+        was_cut_short = deadline - started < min(settings.attempt_timeout / 2, _MIN_PROOF_SHARE * settings.timeout)
+        if isinstance(result, Response):
+            proxy.state = State.FOREIGN if result.status == WRONG_CLUSTER else State.RESPONDS
+        elif proxy.state is State.SILENT and not (has_hung and was_cut_short):
+            proxy.state, proxy.is_stalled = State.UNREACHABLE, has_hung
+            proxy.avoid(monotonic(), at_least=elapsed)
 
     def _halfway(self, deadline: float) -> float:
         now = monotonic()
@@ -117,7 +131,7 @@ class Discovery:
         cluster = result.headers.get("Gramme-Cluster")
         if cluster and self._endpoints.identity.setdefault("Gramme-Cluster", cluster) != cluster:
             return False
-        if source.state is State.BYPASSED and _version(epoch) < _version(self._epoch):
+        if source.state is State.REFERS and _version(epoch) < _version(self._epoch):
             return False
         is_first, self._epoch, self._interval = not self._epoch, epoch, math.inf
         if not (cluster and self._settings.discovery):

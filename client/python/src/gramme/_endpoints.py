@@ -20,6 +20,8 @@ from ._settings import Settings
 LOG = logging.getLogger("gramme")
 WRONG_CLUSTER = 421
 _TIME_LIFETIME_SECONDS = 60
+_PROBE_DELAY_SECONDS = 1
+"""If a stalled endpoint's probe is overdue by more, the client has been idle, and knows nothing about that endpoint."""
 _REFERRALS = {"draining", "region-not-serving", "not-enough-replicas"}
 """With these, a node of the client's own cluster refers it to the other members, even through a proxy."""
 
@@ -30,8 +32,10 @@ class State(Enum):
     RESPONDS = auto()
     SILENT = auto()
     """An attempt got no response, which may concern only its connection."""
-    BYPASSED = auto()
-    """A new connection got no response either, or the node behind it cannot serve."""
+    UNREACHABLE = auto()
+    """A new connection got no response either."""
+    REFERS = auto()
+    """The node behind it cannot serve."""
     FOREIGN = auto()
     """It leads to another cluster."""
 
@@ -64,6 +68,10 @@ class Endpoint:
         """Returns a request of the client itself."""
         return Send(self.url, method, target, headers, None, pool, limit, monotonic() + limit, host=self.host)
 
+    @property
+    def is_bypassed(self) -> bool:
+        return self.is_proxy and self.state in (State.UNREACHABLE, State.REFERS)
+
     def is_avoided(self, now: float) -> bool:
         return self.is_stalled or self.rests_until > now
 
@@ -86,7 +94,7 @@ class Endpoint:
         """Records a result that is not from a node."""
         if isinstance(result, Response) and self.state is not State.FOREIGN:
             self.state = State.RESPONDS
-        elif self.state is State.RESPONDS:
+        elif self.state in (State.RESPONDS, State.REFERS):
             self.state = State.SILENT
 
     def on_node_result(self, error: GrammeError | None) -> None:
@@ -95,7 +103,7 @@ class Endpoint:
         if problem == "wrong-cluster":
             self.state = State.FOREIGN
         elif problem != "starting":
-            self.state = State.BYPASSED if problem in _REFERRALS else State.RESPONDS
+            self.state = State.REFERS if problem in _REFERRALS else State.RESPONDS
         if not (error and error.retryable):
             self.rest, self.is_reported = 0, False
 
@@ -109,28 +117,58 @@ class Endpoints:
         """The header with the cluster's id, from the settings or the first ring."""
 
     @property
+    def _proxies(self) -> list[Endpoint]:
+        """The endpoints that decide whether members may be used. There are none while one endpoint is a member."""
+        current = [each for each in self.configured if each.is_usable]
+        return current if all(each.is_proxy or each.state is State.FOREIGN for each in current) else []
+
+    @property
     def permitted(self) -> list[Endpoint]:
         """The reserves that the configured endpoints permit at present, whether or not they are confirmed."""
-        current = [each for each in self.configured if each.is_usable]
-        own = [each for each in current if each.state is not State.FOREIGN]
-        if current and not own:
+        proxies = self._proxies
+        if proxies and all(each.state is State.FOREIGN for each in proxies):
             return []
-        may_use_members = any(not each.is_proxy for each in own) or all(e.state is State.BYPASSED for e in current)
+        may_use_members = all(each.is_bypassed for each in proxies)
         return [each for each in self.reserves.values() if each.host or may_use_members]
 
     @property
     def usable(self) -> list[Endpoint]:
         return [each for each in (*self.configured, *self.permitted) if each.is_usable] or self.configured
 
-    def candidates(self, tried: Sequence[str], now: float) -> list[Endpoint]:
+    @property
+    def has_unchecked_proxy(self) -> bool:
+        return bool(self.reserves) and any(each.is_proxy and each.state is State.SILENT for each in self.configured)
+
+    def is_detour(self, endpoint: Endpoint) -> bool:
+        """Whether this is a member that stands in for the proxies."""
+        return not endpoint.host and endpoint.url in self.reserves and bool(self._proxies)
+
+    def end_referrals(self) -> bool:
+        """Returns the calls to the proxies that have referred them to the members, if there are any."""
+        referring = [each for each in self._proxies if each.state is State.REFERS]
+        for proxy in referring:
+            proxy.state = State.RESPONDS
+        return bool(referring)
+
+    def candidates(self, tried: Sequence[str], now: float, is_long_poll: bool) -> list[Endpoint]:
         """Returns the endpoints that take turns for an attempt."""
-        bypassed = [each for each in self.configured if each.is_proxy and each.state is State.BYPASSED]
+        # A proxy may have been switched since the last call, so each call tries it, unless it has just hung.
+        for proxy in self.configured:
+            has_hung = proxy.is_stalled and (is_long_poll or now < proxy.rests_until + _PROBE_DELAY_SECONDS)
+            if proxy.is_bypassed and not has_hung and proxy.url not in tried and self.goes_around:
+                proxy.end_stall()
+                return [proxy]
         near = [each for each in self.usable if each.zone == self._zone] if self._zone else []
-        for preferred in (bypassed, near):
-            if any(each.url not in tried and not each.is_avoided(now) for each in preferred):
-                return preferred
+        if any(each.url not in tried and not each.is_avoided(now) for each in near):
+            return near
         are_well = all(each.is_usable and not each.rest for each in self.configured)
         return self.configured if are_well and not near and len(tried) < len(self.configured) else self.usable
+
+    @property
+    def goes_around(self) -> bool:
+        """Whether no endpoint can serve, and a member is ready to stand in."""
+        has_member = any(each.is_usable for each in self.reserves.values())
+        return has_member and all(each.is_bypassed for each in self.configured if each.is_usable)
 
     def report(self, endpoint: Endpoint, reason: str) -> None:
         """Logs a failover, once until the endpoint serves a call again."""

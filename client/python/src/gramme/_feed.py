@@ -20,6 +20,9 @@ from ._keys import BucketOptions
 from ._observer import Observer
 from ._wire import millis, name_in, query
 
+_DETOUR_SECONDS = 10
+"""A feed that has gone around a proxy reconnects this often, because only a new connection tries the proxy."""
+
 
 class Change(Entry[V]):
     """The state of a key or item after a change. It is false after a delete."""
@@ -84,7 +87,9 @@ class Feed(Generic[V]):
                     raise GrammeError("the node responded without a feed", "invalid-response")
                 self._has_opened = True
                 try:
-                    return (yield from self._read(stream, attempts.endpoint))
+                    if (yield from self._read(stream, attempts.endpoint)):
+                        return
+                    continue
                 except GrammeError as error:
                     if (hooks := self._core.settings.hooks) and not self._core.closed:
                         Observer(hooks, "GET", self._target).fail(attempts.endpoint.url, error)
@@ -103,8 +108,8 @@ class Feed(Generic[V]):
                 pause = backoff(self._failures, longest=5) + retry_after(error)
             yield Sleep(pause)
 
-    def _read(self, stream: Body, source: Endpoint) -> Generator[Effect | Emit[ChangePage[V]], Any, None]:
-        """Emits the complete pages of one connection. Returns only if the feed is not to be followed."""
+    def _read(self, stream: Body, source: Endpoint) -> Generator[Effect | Emit[ChangePage[V]], Any, bool]:
+        """Emits the complete pages of one connection. Returns whether the feed is complete, or must only reconnect."""
         lines, opened, page_count = _Lines(), monotonic(), 0
         changes: list[Change[V]] = []
         synced = False
@@ -123,7 +128,7 @@ class Feed(Generic[V]):
                     changes, synced = [], False
                     yield Emit([page])
                     if page.caught_up and not self._follow:
-                        return
+                        return True
                     # No line of a feed announces a new ring.
                     yield from self._core.discovery.refresh(source, Pool.CALLS, math.inf, max_age=self._heartbeat)
                     if min(page.behind, monotonic() - opened) >= self._silence:
@@ -132,6 +137,8 @@ class Feed(Generic[V]):
                     page_count += 1
                     if page_count > 1:
                         self._failures = 0
+                        if monotonic() - opened >= _DETOUR_SECONDS and self._core.directory.is_detour(source):
+                            return False
         raise TransportError("the connection ended or was silent for three heartbeats", "transport", retryable=True)
 
     def _leave_if_cut_off(self, silent: list[str]) -> Op[None]:

@@ -375,7 +375,10 @@ public final class Batch {
         if (operation.bytes() > BatchSender.MAX_OPERATIONS_BYTES) {
             String detail = "the operation has " + operation.bytes()
                     + " bytes in Base64, but no bucket accepts a value of more than 8 MiB; split the value across several keys";
-            operation.fail(new InvalidRequestException(Failure.local("value-too-large", detail, Outcome.NONE, false)));
+            GrammeException refusal =
+                    new InvalidRequestException(Failure.local("value-too-large", detail, Outcome.NONE, false));
+            calls.report("batch", operation.key().bucket(), refusal);
+            operation.fail(refusal);
         } else {
             operations.add(operation);
         }

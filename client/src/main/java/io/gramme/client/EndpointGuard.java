@@ -5,6 +5,7 @@ import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.Wire;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -35,8 +36,10 @@ final class EndpointGuard {
         RESPONDS,
         /** An attempt got no response, which may concern only its connection, so a new one is being tried. */
         CHECKING,
-        /** That got no response either, or the node behind the endpoint cannot serve. */
-        BYPASSED,
+        /** That got no response either. */
+        UNREACHABLE,
+        /** The node behind the endpoint cannot serve. */
+        REFERS,
         /** It leads to another cluster. */
         FOREIGN
     }
@@ -47,6 +50,11 @@ final class EndpointGuard {
         volatile boolean hasLeft;
         /** Its addresses when a ring last listed it. */
         volatile List<String> listedAt = List.of();
+
+        boolean isBypassed() {
+            State current = state;
+            return !isMember && !hasLeft && (current == State.UNREACHABLE || current == State.REFERS);
+        }
     }
 
     /** @param onChange called when the permitted members may have changed */
@@ -64,17 +72,37 @@ final class EndpointGuard {
 
     /** Whether the members of a region with these endpoints may be used. */
     boolean permitsMembers(List<URI> regionEndpoints) {
-        boolean areAllBypassed = true;
+        List<URI> proxies = proxies(regionEndpoints);
+        if (proxies.isEmpty()) {
+            return !leadsToAnotherCluster();
+        }
+        return proxies.stream().allMatch(this::isBypassed);
+    }
+
+    /** Returns the endpoints that decide whether members may be used. There are none while one of them is a member. */
+    List<URI> proxies(List<URI> regionEndpoints) {
+        List<URI> proxies = new ArrayList<>();
         for (Map.Entry<URI, Endpoint> entry : endpoints.entrySet()) {
             Endpoint endpoint = entry.getValue();
             if (regionEndpoints.contains(entry.getKey()) && !endpoint.hasLeft) {
                 if (endpoint.isMember && endpoint.state != State.FOREIGN) {
-                    return true;
+                    return List.of();
                 }
-                areAllBypassed &= endpoint.state == State.BYPASSED;
+                proxies.add(entry.getKey());
             }
         }
-        return areAllBypassed && !leadsToAnotherCluster();
+        return proxies;
+    }
+
+    /** Returns the requests to a proxy that has referred them to the members. Returns whether it had. */
+    boolean endReferral(URI proxy) {
+        Endpoint endpoint = endpoints.get(proxy);
+        return endpoint != null && change(endpoint, State.REFERS, State.RESPONDS);
+    }
+
+    /** A proxy that has been silent for this long is considered to hang. */
+    Duration checkTimeout() {
+        return checkTimeout;
     }
 
     /** Whether all endpoints do, except those that have left the ring. */
@@ -99,7 +127,7 @@ final class EndpointGuard {
 
     boolean isBypassed(URI address) {
         Endpoint endpoint = endpoints.get(address);
-        return endpoint != null && endpoint.state == State.BYPASSED && isProxy(address);
+        return endpoint != null && endpoint.isBypassed();
     }
 
     boolean isChecking() {
@@ -115,9 +143,12 @@ final class EndpointGuard {
         if (response != null) {
             State state = endpoint.state;
             change(endpoint, state, stateAfter(response, state));
-        } else if (isProxy(address) && !members.isEmpty() && change(endpoint, State.RESPONDS, State.CHECKING)) {
+        } else if (isProxy(address)
+                && !members.isEmpty()
+                && (change(endpoint, State.RESPONDS, State.CHECKING)
+                        || change(endpoint, State.REFERS, State.CHECKING))) {
             wire.exchange(address, identity.probe(), checkTimeout).whenComplete((checked, failure) -> {
-                State next = checked == null ? State.BYPASSED : stateAfter(checked, State.RESPONDS);
+                State next = checked == null ? State.UNREACHABLE : stateAfter(checked, State.RESPONDS);
                 change(endpoint, State.CHECKING, next);
             });
         }
@@ -132,7 +163,7 @@ final class EndpointGuard {
             case "wrong-cluster" -> State.FOREIGN;
             // The node may not know its cluster yet.
             case "starting" -> state;
-            default -> REFERRALS.contains(type) ? State.BYPASSED : State.RESPONDS;
+            default -> REFERRALS.contains(type) ? State.REFERS : State.RESPONDS;
         };
     }
 

@@ -233,6 +233,11 @@ final class FeedReader<K, V> {
                     attempt,
                     new UnavailableException(Failure.local("quorum-failed", detail, Outcome.NONE, true)
                             .withNode(attempt.node.address())));
+        } else if (attempt.hasDelivered && nodes.isDetour(attempt.node) && !nodes.permits(attempt.node)) {
+            // A proxy that was down responds again, and may lead to another cluster by now.
+            disconnect();
+            triedNodes.clear();
+            cancelTimer = wire.after(Duration.ZERO, this::connect);
         } else {
             // The opening cursor does not reset the backoff, because a node may fail right after it every time.
             if (attempt.hasDelivered) {

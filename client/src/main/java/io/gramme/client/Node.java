@@ -26,6 +26,8 @@ final class Node {
     private boolean backingOff;
     private long backoffStartNanos;
     private long backoffEndNanos;
+    private long failedNanos;
+    private long failedAfterNanos;
     private boolean isProbeInFlight;
     /** Whether the node has announced that it is draining. It is avoided until it announces that it is serving. */
     private boolean draining;
@@ -258,7 +260,16 @@ final class Node {
         backOff(startNanos, nowNanos);
     }
 
+    /** Whether the last request or probe failed only after this time, and the next probe cannot be overdue yet. */
+    synchronized boolean hasJustHung(long minNanos, long nowNanos) {
+        return backingOff
+                && failedAfterNanos >= minNanos
+                && nowNanos - failedNanos < MAX_BACKOFF_NANOS + 2 * failedAfterNanos;
+    }
+
     private void backOff(long startNanos, long nowNanos) {
+        failedNanos = nowNanos;
+        failedAfterNanos = nowNanos - startNanos;
         if (backingOff && startNanos - backoffStartNanos < 0) {
             // The request was already in flight when the backoff began, so it adds no information.
             return;

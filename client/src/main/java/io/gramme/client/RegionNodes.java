@@ -53,6 +53,9 @@ final class RegionNodes {
     /** The nodes that may be probed. */
     private volatile List<Node> permitted = List.of();
 
+    /** The endpoints, if none of them is a member. Any other node then only stands in for them. */
+    private volatile List<Node> proxies = List.of();
+
     /** False if none of them is confirmed. The routes then keep their former nodes, for the feeds that have started. */
     private volatile boolean hasNodes;
 
@@ -140,6 +143,47 @@ final class RegionNodes {
             addresses.add(node.address());
         }
         return addresses;
+    }
+
+    /**
+     * Returns a bypassed proxy that a request must try before the members, or {@code null}. A proxy may have been
+     * switched since the last request, so each request tries it, unless it has just hung.
+     */
+    @Nullable
+    Node untriedProxy(Set<Node> tried) {
+        Node untried = null;
+        for (Node proxy : proxies) {
+            if (!isBypassed(proxy)) {
+                return null;
+            } else if (!tried.contains(proxy)
+                    && !proxy.hasJustHung(guard.checkTimeout().toNanos(), wire.nanos())) {
+                untried = proxy;
+            }
+        }
+        // Without a member to go to, the proxies take turns as usual.
+        return routes.all.size() > proxies.size() ? untried : null;
+    }
+
+    boolean isBypassed(Node node) {
+        return guard.isBypassed(node.address());
+    }
+
+    /** Whether this is a member that stands in for the proxies. */
+    boolean isDetour(Node node) {
+        return !proxies.isEmpty() && !settings.endpoints().contains(node.address());
+    }
+
+    boolean permits(Node node) {
+        return permitted.contains(node);
+    }
+
+    /** Returns the requests to the proxies that have referred them to the members. Returns whether there are any. */
+    boolean endReferrals() {
+        boolean hasEnded = false;
+        for (Node proxy : proxies) {
+            hasEnded |= guard.endReferral(proxy.address());
+        }
+        return hasEnded;
     }
 
     /** Chooses a node for an attempt; returns {@code null} if all are at their in-flight limit. */
@@ -555,7 +599,7 @@ final class RegionNodes {
                 nodes.add(node);
             }
             if (node.isUp() && guard.isBypassed(node.address())) {
-                // Only a probe can end the bypass, and only a node that is avoided gets probes.
+                // Only a node that is avoided gets probes, and no turn after a request has tried it.
                 node.onSlowAttempt(wire.nanos(), wire.nanos());
             }
         }
@@ -564,6 +608,9 @@ final class RegionNodes {
         routes = permitsMembers
                 ? new Routes(listed.ring, listed.owners, all, listed.near)
                 : new Routes(listed.ring, List.of(), all, List.of());
+        List<URI> deciding = guard.proxies(ownEndpoints);
+        proxies =
+                nodes.stream().filter(node -> deciding.contains(node.address())).toList();
         permitted = nodes;
         hasNodes = !confirmed.isEmpty();
         someUnavailable = true;

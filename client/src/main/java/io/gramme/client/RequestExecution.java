@@ -1,6 +1,7 @@
 package io.gramme.client;
 
 import io.gramme.client.transport.RawAnswer;
+import io.gramme.client.transport.WireException;
 import io.gramme.ring.Key;
 import java.net.URI;
 import java.time.Duration;
@@ -59,6 +60,9 @@ final class RequestExecution {
     private final Set<Node> triedNodes = new HashSet<>();
     private final List<Attempt> inFlight = new ArrayList<>();
     private SenderPool.@Nullable Sender sender;
+    /** Whether the last attempt only checks that a proxy is still down. */
+    private boolean triesBypassedProxy;
+
     private int sentCount;
     private int retries;
     private int hedges;
@@ -211,6 +215,12 @@ final class RequestExecution {
     }
 
     private @Nullable Node reserve(RegionNodes nodes) {
+        Node proxy = nodes.untriedProxy(triedNodes);
+        if (proxy != null) {
+            // Waiting for a slot would keep the request from the members, which have free ones.
+            proxy.load().onSend();
+            return proxy;
+        }
         Set<Node> avoided = avoidedNodes(nodes);
         if (call.isStrong()) {
             return nodes.reserveProposer(call.key(), avoided);
@@ -251,6 +261,7 @@ final class RequestExecution {
             callToSend = repeatCall.get();
             attempt.isRepeat = true;
         }
+        triesBypassedProxy = node == nodes.untriedProxy(triedNodes);
         triedNodes.add(node);
         sentCount++;
         inFlight.add(attempt);
@@ -290,6 +301,7 @@ final class RequestExecution {
                 && requests.hedging().budget().hasToken();
         return kind != null
                 && kind.mayHedge()
+                && !triesBypassedProxy
                 && hedges < Hedging.MAX_HEDGES
                 && sentCount < Math.min(maxAttempts, attempt.nodes.nodeCount())
                 && (call.isRead() || mayHedgeWrite);
@@ -364,6 +376,14 @@ final class RequestExecution {
                 .apply(received, nowNanos);
         // If no time is left to repeat a batch, each operation keeps its own result.
         boolean mayRepeatBatch = call.path().equals(Paths.BATCH) && remainingMillis() > elapsed.toMillis();
+        // A gateway may add credentials, so a member's refusal is final only if the gateway cannot take the request.
+        if ((status == 401 || status == 403)
+                && attempt.number + 1 < requests.settings().maxAttempts()
+                && attempt.nodes.isDetour(attempt.node)
+                && attempt.nodes.endReferrals()) {
+            response = null;
+            failure = new WireException("the member refused the request with " + status, false, false);
+        }
         handleResult(
                 attempt, response != null && mayRepeatBatch ? BatchResults.asOneExpiry(response) : response, failure);
         requests.queue().onCapacity();
@@ -423,7 +443,8 @@ final class RequestExecution {
             // This retry stands for the hedge that was about to be sent.
             requests.hedging().budget().tryAcquire();
         }
-        boolean isBudgetExempt = isRefused || isRateLimited || hasExpired || isExcused || isOverloaded;
+        boolean isBudgetExempt =
+                isRefused || isRateLimited || hasExpired || isExcused || isOverloaded || triesBypassedProxy;
         if (!cause.retryable()
                 || sentCount >= maxAttempts
                 || remainingMillis() <= 0

@@ -1,6 +1,7 @@
 package io.gramme.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.client.VirtualWire.ScriptedResult;
 import io.gramme.client.VirtualWire.SentRequest;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -44,10 +46,14 @@ class EndpointGuardTest {
         return IntStream.range(0, 10).mapToObj(i -> get(bucket)).collect(Collectors.toSet());
     }
 
-    private String get(Bucket<String, String> bucket) {
+    private void pause(int seconds) {
         CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
-        wire.after(Duration.ofSeconds(1), () -> elapsed.complete(true));
+        wire.after(Duration.ofSeconds(seconds), () -> elapsed.complete(true));
         wire.run(elapsed);
+    }
+
+    private String get(Bucket<String, String> bucket) {
+        pause(1);
         return wire.run(bucket.async().get("k"))
                 .handle((found, failure) -> failure == null
                         ? found.orElseThrow().value()
@@ -91,6 +97,40 @@ class EndpointGuardTest {
         faultsByHost.clear();
         servers(bucket);
         assertThat(servers(bucket)).containsExactly("balancer");
+    }
+
+    @Test
+    void anIdleClientDoesNotRelyOnAnEarlierHang() {
+        Bucket<String, String> bucket = connect("balancer");
+        faultsByHost.put("balancer", ScriptedResult.silence());
+        assertThat(servers(bucket)).containsExactly("n2");
+        pause(10);
+        faultsByHost.put("balancer", ScriptedCluster.problem(421, "wrong-cluster"));
+        assertThat(servers(bucket)).containsExactly("wrong-cluster");
+    }
+
+    @Test
+    void aFeedReturnsToItsProxy() {
+        FeedCluster cluster = new FeedCluster(builder -> GrammeClient.builder().endpoint("127.0.0.1:80"));
+        Function<SentRequest, ScriptedResult> script = cluster.script;
+        cluster.onRequest = request -> ScriptedCluster.ok("v");
+        cluster.wire.run(cluster.bucket.async().get("k"));
+        cluster.script = sent -> sent.node().getPort() == 80 ? ScriptedResult.refused() : script.apply(sent);
+        cluster.wire.run(cluster.bucket.async().get("k")).join();
+        new FeedReader<>(cluster.bucket.async(), From.now(), ChangeOptions.defaults(), () -> {}).start();
+        assertThat(cluster.lastResponse().node.getPort()).isNotEqualTo(80);
+        cluster.script = script;
+        for (int second = 0; second < 10; second++) {
+            cluster.lastResponse().send(FeedCluster.cursorLine("c" + second));
+            cluster.advance(Duration.ofSeconds(1));
+        }
+        assertThat(cluster.lastResponse().node.getPort()).isEqualTo(80);
+    }
+
+    @Test
+    void aPathThatAProxyWouldNotReceiveIsRefused() {
+        assertThatThrownBy(() -> connect("http://balancer/staging")).hasMessageContaining("a path is not supported");
+        assertThat(servers(connect("http://balancer/v1/"))).containsExactly("balancer");
     }
 
     @Test

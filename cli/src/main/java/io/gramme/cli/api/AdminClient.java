@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -94,9 +95,19 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
                 .map(member -> http.advertised(member.adminAddress(), ring.baseUri()))
                 .distinct()
                 .toList();
-        AdminClient first = new AdminClient(http, addresses.get(0), addresses);
-        Member target = node == null ? responder : find(members, node);
-        return first.connectTo(target == null ? first.connectTo(responder).findMember(String.valueOf(node)) : target);
+        Member known = node == null ? responder : find(members, node);
+        Function<AdminClient, AdminClient> connect = first ->
+                first.connectTo(known == null ? first.connectTo(responder).findMember(String.valueOf(node)) : known);
+        try {
+            return connect.apply(new AdminClient(http, addresses.get(0), addresses));
+        } catch (AdminUnreachable unreachable) {
+            // The endpoint may be a forwarded admin port, which also serves the ring.
+            AdminClient forwarded = new AdminClient(http, ring.baseUri(), List.of(ring.baseUri()));
+            if (!forwarded.get("/version").isSuccess()) {
+                throw unreachable;
+            }
+            return connect.apply(forwarded);
+        }
     }
 
     /** Fetches the ring from the data endpoints, or from {@code --admin} if only that option names the cluster. */

@@ -220,6 +220,11 @@ public final class CliContext {
         return http().send(baseUris(), request);
     }
 
+    /** Learns the cluster's id, so that a long command fails if its endpoints are switched to another cluster. */
+    public void pinCluster() {
+        send(CliRequest.get("/v1/ring"));
+    }
+
     /** Returns the document at a path of the data port, or fails. */
     public JsonNode fetch(String path) {
         return send(CliRequest.get(path)).orFail().json();

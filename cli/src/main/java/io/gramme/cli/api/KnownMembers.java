@@ -32,11 +32,12 @@ public final class KnownMembers {
     /**
      * The contents of the file.
      *
+     * @param term that of the last ring; a restored copy has the original's id, but begins a new term
      * @param members the data addresses in the region of the node that responded last
      * @param departed the configured endpoints that have left the ring
      */
-    private record State(String cluster, List<URI> members, List<URI> departed) {
-        static final State NONE = new State("", List.of(), List.of());
+    private record State(String cluster, long term, List<URI> members, List<URI> departed) {
+        static final State NONE = new State("", 1, List.of(), List.of());
     }
 
     /** @param directory the directory that holds the files of all endpoint lists */
@@ -50,7 +51,11 @@ public final class KnownMembers {
     private static State read(Path file) {
         try {
             Properties saved = CliDirectory.read(file).orElseGet(Properties::new);
-            return new State(saved.getProperty("cluster", ""), split(saved, "members"), split(saved, "departed"));
+            return new State(
+                    saved.getProperty("cluster", ""),
+                    MemberGuard.termOf(saved.getProperty("term") + ".0"),
+                    split(saved, "members"),
+                    split(saved, "departed"));
         } catch (CommandFailure damaged) {
             return State.NONE;
         }
@@ -86,7 +91,12 @@ public final class KnownMembers {
 
     /** Whether a candidate was configured, or confirms that it belongs to the recorded cluster. */
     public boolean mayContact(URI candidate, NodeHttp http) {
-        return configured.contains(candidate) || http.probe(candidate, state.cluster) == NodeHttp.Affiliation.MEMBER;
+        return configured.contains(candidate) || probe(candidate, http) == NodeHttp.Affiliation.MEMBER;
+    }
+
+    /** A configured endpoint may return to an older term, because its cluster can be restored from a snapshot. */
+    private NodeHttp.Affiliation probe(URI candidate, NodeHttp http) {
+        return http.probe(candidate, state.cluster, configured.contains(candidate) ? 1 : state.term);
     }
 
     /** Records a ring of the configured cluster, and returns its members, or none behind a load balancer or NAT. */
@@ -94,8 +104,20 @@ public final class KnownMembers {
         JsonNode json = ring.json();
         String cluster = json.path("cluster").asText();
         State previous = state.cluster.equals(cluster) ? state : State.NONE;
-        List<URI> members = dataAddresses(json.path("members"), ring.baseUri());
-        List<URI> all = union(List.of(members, dataAddresses(json.path("remoteMembers"), ring.baseUri())));
+        List<URI> members = new ArrayList<>();
+        List<URI> all = new ArrayList<>();
+        for (String list : List.of("members", "remoteMembers")) {
+            for (JsonNode member : json.path(list)) {
+                URI address = MemberGuard.parse(member.path("data").asText(), ring.baseUri());
+                all.add(address);
+                // A restored copy lists the original's address for a member that it has never seen.
+                boolean wasSeen =
+                        !member.path("state").asText().equals("unknown") || previous.members.contains(address);
+                if (list.equals("members") && wasSeen) {
+                    members.add(address);
+                }
+            }
+        }
         boolean isDirect = !previous.members.isEmpty()
                 || configured.stream().anyMatch(endpoint -> AddressIdentity.isAmong(all, endpoint));
         List<URI> departed = configured.stream()
@@ -103,7 +125,8 @@ public final class KnownMembers {
                         AddressIdentity.isAmong(previous.members, endpoint) || previous.departed.contains(endpoint))
                 .filter(endpoint -> !AddressIdentity.isAmong(all, endpoint))
                 .toList();
-        State next = isDirect && !cluster.isEmpty() ? new State(cluster, members, departed) : State.NONE;
+        long term = MemberGuard.termOf(json.path("epoch").asText());
+        State next = isDirect && !cluster.isEmpty() ? new State(cluster, term, members, departed) : State.NONE;
         if (!next.equals(state)) {
             state = next;
             save(next);
@@ -111,15 +134,10 @@ public final class KnownMembers {
         return next.members;
     }
 
-    private static List<URI> dataAddresses(JsonNode members, URI reachedAt) {
-        return members.valueStream()
-                .map(member -> MemberGuard.parse(member.path("data").asText(), reachedAt))
-                .toList();
-    }
-
     private void save(State next) {
         Properties properties = new Properties();
         properties.setProperty("cluster", next.cluster);
+        properties.setProperty("term", Long.toString(next.term));
         properties.setProperty("members", join(next.members));
         properties.setProperty("departed", join(next.departed));
         try {
@@ -130,8 +148,8 @@ public final class KnownMembers {
     }
 
     /**
-     * Returns the addresses for one command: the remaining endpoints, and then the members of the current ring. An endpoint that has
-     * passed to another cluster is used only if no member responds, as after a rebuild.
+     * Returns the addresses for one command: the remaining endpoints, and then the members of the current ring. An
+     * endpoint that has passed to another cluster is used only if no member responds, as after a rebuild.
      *
      * @throws CommandFailure if all remaining endpoints lead to another cluster, while the recorded one still responds
      */
@@ -140,7 +158,7 @@ public final class KnownMembers {
         CliResponse ring = null;
         for (URI candidate : candidates()) {
             NodeHttp.Affiliation affiliation =
-                    state.cluster.isEmpty() ? NodeHttp.Affiliation.UNSTATED : http.probe(candidate, state.cluster);
+                    state.cluster.isEmpty() ? NodeHttp.Affiliation.UNSTATED : probe(candidate, http);
             boolean isConfigured = configured.contains(candidate);
             if (affiliation == NodeHttp.Affiliation.STRANGER && isConfigured) {
                 strangers.add(candidate);
@@ -173,7 +191,10 @@ public final class KnownMembers {
                                 .filter(endpoint -> !strangers.contains(endpoint))
                                 .toList(),
                         admin);
-        return union(List.of(http.guard().endpoints(), isDirect ? http.guard().substitutes(ring.json()) : List.of()));
+        MemberGuard guard = http.guard();
+        return isDirect
+                ? union(List.of(guard.endpoints(), guard.substitutes(ring.json()), guard.doubtfulMembers()))
+                : guard.endpoints();
     }
 
     /** Either cluster may be the intended one: a name was switched, or a failed node's address was reassigned. */

@@ -6,6 +6,7 @@ import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
 import java.io.Serial;
 import java.net.ConnectException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -38,8 +39,10 @@ final class MemberGuard {
     private enum Fault {
         /** A request got no response, which may concern only its connection. */
         NO_RESPONSE,
-        /** A probe got no response either. */
+        /** A probe has failed at once. */
         UNREACHABLE,
+        /** A probe got no response in time. */
+        HUNG,
         CANNOT_SERVE,
         OTHER_CLUSTER
     }
@@ -71,6 +74,7 @@ final class MemberGuard {
     private final AtomicLong term = new AtomicLong(1);
     private volatile List<URI> endpoints = List.of();
     private volatile List<URI> members = List.of();
+    private volatile List<URI> doubtfulMembers = List.of();
     private volatile @Nullable List<URI> memberEndpoints;
     private volatile String cluster = "";
 
@@ -107,13 +111,23 @@ final class MemberGuard {
                 .map(member -> parse(member.path("data").asText(), safest))
                 .toList();
         memberEndpoints = null;
-        List<URI> live = ring.path("members")
+        doubtfulMembers = register(ring, Set.of("suspect", "dead"), safest);
+        return register(ring, Set.of("alive"), safest);
+    }
+
+    private List<URI> register(JsonNode ring, Set<String> states, URI reachedAt) {
+        List<URI> addresses = ring.path("members")
                 .valueStream()
-                .filter(member -> member.path("state").asText().equals("alive"))
-                .map(member -> parse(member.path("data").asText(), safest))
+                .filter(member -> states.contains(member.path("state").asText()))
+                .map(member -> parse(member.path("data").asText(), reachedAt))
                 .toList();
-        live.stream().map(NodeHttp::origin).forEach(substitutes::add);
-        return live;
+        addresses.stream().map(NodeHttp::origin).forEach(substitutes::add);
+        return addresses;
+    }
+
+    /** The substitutes to try last. A node that is cut off lists the members that serve as dead. */
+    List<URI> doubtfulMembers() {
+        return doubtfulMembers;
     }
 
     /** The endpoints that are members. The others are proxies. Names are resolved only once this is needed. */
@@ -164,11 +178,15 @@ final class MemberGuard {
         }
     }
 
-    /** A restored copy keeps the original's id, but begins a new term. */
+    /** Judges the response to a probe. A restored copy keeps the original's id, but begins a new term. */
+    static boolean isStranger(CliResponse probe, long ownTerm) {
+        String epoch = probe.header(EPOCH_HEADER);
+        return probe.status() == NodeHttp.WRONG_CLUSTER || (epoch != null && termOf(epoch) < ownTerm);
+    }
+
     private void check(URI address, boolean isTarget, NodeHttp http) throws IOException {
         CliResponse probe = http.anonymous().sendUnguarded(address, PROBE, isTarget);
-        String epoch = probe.header(EPOCH_HEADER);
-        if (probe.status() == NodeHttp.WRONG_CLUSTER || (epoch != null && termOf(epoch) < term.get())) {
+        if (isStranger(probe, term.get())) {
             throw new Refusal("belongs to another cluster");
         }
         if (isTarget) {
@@ -204,16 +222,33 @@ final class MemberGuard {
                 || endpoints.stream().allMatch(endpoint -> isBypassed(endpoint, http));
     }
 
-    /** A lost connection does not show that a proxy is down, because it closes its connections when it is switched. */
+    /** A proxy may have been switched since it failed, so it is probed before each request, unless it has just hung. */
     private boolean isBypassed(URI proxy, NodeHttp http) {
-        if (faultOf(proxy) == Fault.NO_RESPONSE || (faultOf(proxy) == Fault.UNREACHABLE && !hasLostTurn(proxy))) {
-            try {
-                http.anonymous().sendUnguarded(proxy, PROBE, false);
-            } catch (IOException e) {
-                onFailure(proxy, Fault.UNREACHABLE);
-            }
+        Fault fault = faultOf(proxy);
+        if (fault == null || fault == Fault.OTHER_CLUSTER) {
+            return false;
+        } else if (fault == Fault.HUNG && hasLostTurn(proxy)) {
+            return true;
         }
-        return faultOf(proxy) == Fault.UNREACHABLE || faultOf(proxy) == Fault.CANNOT_SERVE;
+        try {
+            http.anonymous().sendUnguarded(proxy, PROBE, false);
+            return faultOf(proxy) == Fault.CANNOT_SERVE;
+        } catch (IOException e) {
+            onFailure(proxy, e instanceof SocketTimeoutException ? Fault.HUNG : Fault.UNREACHABLE);
+            return true;
+        }
+    }
+
+    /**
+     * Returns the requests to the proxies whose nodes could not serve, after a member has refused the credentials. A
+     * gateway may add others. Returns whether there is such a proxy.
+     */
+    boolean returnsToProxies(URI member) {
+        return substitutes.contains(NodeHttp.origin(member))
+                && memberEndpoints().isEmpty()
+                && failures.entrySet()
+                        .removeIf(each ->
+                                configured.contains(each.getKey()) && each.getValue().fault == Fault.CANNOT_SERVE);
     }
 
     boolean hasLostTurn(URI address) {
@@ -233,13 +268,21 @@ final class MemberGuard {
             onFailure(address, Fault.OTHER_CLUSTER);
         } else if (response.cannotServe() && !response.problemType().equals("starting")) {
             onCannotServe(address);
-        } else if (faultOf(address) != Fault.OTHER_CLUSTER || response.header(EPOCH_HEADER) != null) {
-            // Only a node that knows its cluster can show that a proxy has been switched back.
+        } else if (endsFault(request, response)) {
             failures.remove(origin);
         }
         if (configured.contains(origin) && request.equals(CliRequest.get(CommandRegion.RING_PATH))) {
             onRing(response.jsonOrEmpty());
         }
+    }
+
+    /** Only a node that knows its cluster shows that a proxy has been switched back, and a probe, not that it serves. */
+    private boolean endsFault(CliRequest request, CliResponse response) {
+        Fault fault = faultOf(response.baseUri());
+        boolean isFromMember = response.header(EPOCH_HEADER) != null;
+        return fault == Fault.OTHER_CLUSTER
+                ? isFromMember
+                : !(fault == Fault.CANNOT_SERVE && request.equals(PROBE) && isFromMember);
     }
 
     private void onRing(JsonNode ring) {
@@ -251,7 +294,7 @@ final class MemberGuard {
     }
 
     /** An epoch is {@code TERM.NUMBER}, or {@code NUMBER} in the first term. */
-    private static long termOf(String epoch) {
+    static long termOf(String epoch) {
         return epoch.matches("\\d{1,18}\\.\\d+") ? Long.parseLong(epoch.substring(0, epoch.indexOf('.'))) : 1;
     }
 

@@ -35,7 +35,10 @@ public final class MemberRoutes {
     private List<URI> inOrder(int turn) {
         List<URI> endpoints = http.guard().endpoints();
         boolean isDirect = !http.guard().memberEndpoints().isEmpty();
-        return Stream.of(isDirect ? members : endpoints, isDirect ? endpoints : members)
+        return Stream.of(
+                        isDirect ? members : endpoints,
+                        isDirect ? endpoints : members,
+                        http.guard().doubtfulMembers())
                 .flatMap(addresses -> rotate(addresses, turn))
                 .distinct()
                 .toList();
@@ -49,7 +52,9 @@ public final class MemberRoutes {
 
     /** Returns the next permitted address in the command's region, or the same one if there is no other. */
     public URI after(URI failed, CliRequest request) {
-        List<URI> all = Stream.concat(http.guard().endpoints().stream(), members.stream())
+        List<URI> all = Stream.of(
+                        http.guard().endpoints(), members, http.guard().doubtfulMembers())
+                .flatMap(List::stream)
                 .distinct()
                 .toList();
         return rotate(all, all.indexOf(failed) + 1)

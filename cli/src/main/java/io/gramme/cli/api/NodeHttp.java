@@ -252,7 +252,13 @@ public final class NodeHttp {
             }
             try {
                 CliResponse response = sendOnce(baseUri, request);
-                if (!response.cannotServe()) {
+                // A node that has just been cut off fails a read only after its timeout, so one other node is asked.
+                boolean mayBeCutOff = firstRejection == null
+                        && request.isSafe()
+                        && response.problemType().equals("quorum-failed");
+                boolean isRefusedDetour =
+                        ExitCodes.ofStatus(response.status()) == ExitCodes.AUTH && guard().returnsToProxies(baseUri);
+                if (!response.cannotServe() && !mayBeCutOff && !isRefusedDetour) {
                     order.region().onServed(request, response);
                     return response;
                 }
@@ -307,15 +313,16 @@ public final class NodeHttp {
     }
 
     /** Asks whether the node at an address belongs to the given cluster. The request carries no token. */
-    Affiliation probe(URI baseUri, String cluster) {
+    Affiliation probe(URI baseUri, String cluster, long term) {
         CliResponse response = anonymous()
                 .sendProbe(baseUri, MemberGuard.PROBE.withHeaders(Map.of(MemberGuard.CLUSTER_HEADER, cluster)));
         if (response == null) {
             return Affiliation.UNREACHABLE;
         }
-        return cluster.equals(response.header(MemberGuard.CLUSTER_HEADER))
-                ? Affiliation.MEMBER
-                : response.status() == WRONG_CLUSTER ? Affiliation.STRANGER : Affiliation.UNSTATED;
+        if (MemberGuard.isStranger(response, term)) {
+            return Affiliation.STRANGER;
+        }
+        return cluster.equals(response.header(MemberGuard.CLUSTER_HEADER)) ? Affiliation.MEMBER : Affiliation.UNSTATED;
     }
 
     private @Nullable CliResponse sendProbe(URI baseUri, CliRequest request) {

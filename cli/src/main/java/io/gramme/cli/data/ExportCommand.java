@@ -122,6 +122,7 @@ public final class ExportCommand implements Callable<Integer> {
             String advice = "for other programs, pass --records jsonl, or write a .csv file";
             cli.console().warn(file + " gets the export format, for gramme import; " + advice);
         }
+        cli.pinCluster();
         if (file == null || name.equals("-")) {
             inspectBucket();
             export(cli.console().out(), new Properties());

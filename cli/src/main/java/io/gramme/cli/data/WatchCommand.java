@@ -57,6 +57,7 @@ public final class WatchCommand implements Callable<Integer> {
             throw CommandFailure.usage("--count is " + count + "; it must be at least 1");
         }
         KeyName name = strong.applyTo(key.parse());
+        cli.pinCluster();
         NodeHttp http = cli.pollingHttp(POLL_TIMEOUT);
         Duration timeout = cli.timeoutOr(FOREVER);
         long startNanos = System.nanoTime();

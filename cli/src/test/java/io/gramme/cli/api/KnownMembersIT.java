@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How a profile with one endpoint follows the ring. Each node returns its own name as the value of a key. */
 class KnownMembersIT {
@@ -101,6 +103,36 @@ class KnownMembersIT {
         assertThat(second.requests.get(0).headers())
                 .doesNotContainKey("Authorization")
                 .containsEntry("Gramme-Cluster", "ours");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"unknown,1", "alive,2.1"})
+    void neverLeadsFromARestoredCopyToItsOriginal(String state, String epoch) {
+        serveRing(second, "ours", second);
+        second.on("OPTIONS /v1/ring", 204, Map.of("Gramme-Cluster", "ours", "Gramme-Ring-Epoch", "1"), "");
+        serveRingOfFounder(state, epoch);
+        assertThat(read()).isEqualTo("founder");
+        takeDown(founder);
+
+        assertThat(run("get", "b/k").code()).isEqualTo(ExitCodes.UNAVAILABLE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"dead,not-enough-replicas", "alive,quorum-failed"})
+    void readsFromTheOthersIfTheEndpointIsCutOff(String state, String problem) {
+        serveRing(second, "ours", founder, second);
+        serveRingOfFounder(state, "1");
+        founder.on(READ, 503, Map.of(), "{\"type\":\"x/" + problem + "\",\"outcome\":\"none\"}");
+
+        assertThat(read()).isEqualTo("second");
+    }
+
+    private void serveRingOfFounder(String stateOfSecond, String epoch) {
+        serveRing(founder, "ours");
+        String ring =
+                "{'cluster':'ours','epoch':'%s','members':[{'state':'alive','data':'%s'},{'state':'%s','data':'%s'}]}"
+                        .formatted(epoch, founder.address(), stateOfSecond, second.address());
+        founder.on("GET /v1/ring", 200, Map.of(), ring.replace('\'', '"'));
     }
 
     @Test

@@ -7,7 +7,8 @@ import java.util.Set;
 
 /**
  * Parses a node's address as users write it: {@code https://10.0.0.1:7070}, {@code node1:7070}, {@code 10.0.0.1} or
- * {@code [::1]:7070}. Anything after the port is ignored.
+ * {@code [::1]:7070}. A path of the API or the console is ignored. Any other path is refused, because a proxy may
+ * lead to another cluster without it.
  */
 public final class NodeAddress {
     private static final Set<String> SCHEMES = Set.of("http", "https");
@@ -36,6 +37,9 @@ public final class NodeAddress {
         boolean mistyped = colon < 0 && !afterScheme.endsWith(hostPort) && !afterScheme.endsWith(hostPort + "/");
         if (mistyped || (colon >= 0 && !SCHEMES.contains(explicitScheme))) {
             throw invalid(text, "use the form http://127.0.0.1:7070");
+        }
+        if (afterScheme.matches("[^/?#]*/+(?!(v1|ui|health)([/?#]|$))[^/?#].*")) {
+            throw invalid(text, "a path is not supported; give the cluster its own host name or port at the proxy");
         }
         boolean hasPort = hostPort.lastIndexOf(':') > hostPort.lastIndexOf(']');
         try {

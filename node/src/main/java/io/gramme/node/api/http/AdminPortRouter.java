@@ -34,6 +34,7 @@ record AdminPortRouter(Consumer<HttpServerRequest> data, Consumer<HttpServerRequ
                 || path.startsWith(SweepRoutes.COUNT)
                 || path.startsWith(SweepRoutes.CLEAR)
                 || path.startsWith(ChangeRoutes.PATH)
+                || path.equals(ChangeRoutes.CLUSTER_PATH)
                 || path.startsWith(RingRoutes.LOCATE)
                 || path.equals(RingRoutes.RING)
                 || path.equals(BatchRoutes.PATH)
