@@ -96,6 +96,24 @@
     - {fault: respond, to: /v1/kv/, node: 3, always: true, status: 503, problem: &draining {type: draining, outcome: none, retryable: true}}
     - {call: get, key: k, despite: draining, expect: v}
 
+- name: draining-node-fails-whole-batches
+  rule: 16
+  needs: discovery
+  balancer: true
+  steps:
+    - *ring
+    - {call: batch, operations: [{op: siblings, key: k}], times: 10, expect: [{ok: {values: []}}]}
+    - {fired: ring}
+    - fault: respond
+      to: ^POST /v1/batch
+      node: 3
+      always: true
+      status: 200
+      body: >-
+        {"results":[
+        {"status":503,"problem":{"type":"https://gramme.io/problems/draining","outcome":"none","retryable":true}}]}
+    - {call: batch, operations: [{op: siblings, key: k}], times: 10, expect: [{ok: {values: []}}]}
+
 - name: proxy-is-switched-while-it-is-down
   rule: 16
   needs: discovery
@@ -107,6 +125,8 @@
     - {fault: drop-request, to: ., node: 3, always: true, ring: true, as: down}
     - {call: get, key: k, despite: transport, expect: v}
     - {call: put, key: k<i>, value: v, times: 10}
+    # A write that the proxy had dropped would have an unknown outcome.
+    - {requests: ^PUT /v1/kv/.*/k\d, node: 3, atLeast: 0, atMost: 0}
     - &switch {fault: edit, to: ., node: 3, always: true, ring: true, requestHeaders: *stranger}
     - {release: down}
     - &refused {call: put, key: new, value: v, error: {type: wrong-cluster}}

@@ -400,6 +400,18 @@ def test_probe_without_time_does_not_show_that_a_proxy_is_unreachable(start):
         assert not core.directory.permitted
 
 
+def test_feed_ends_when_its_endpoint_leads_to_another_cluster(start):
+    node = start()
+    with node.client() as db:
+        db.bucket("b").get("k")
+        pages = db.bucket("b").changes()
+        next(pages)
+        node.cluster = "theirs"
+        with pytest.raises(gramme.GrammeError) as raised:
+            next(pages)
+        assert raised.value.type == "wrong-cluster"
+
+
 def test_feed_returns_to_its_proxy(start, monkeypatch):
     monkeypatch.setattr(_feed, "_DETOUR_SECONDS", 0)
     balancer, member = start(), start()

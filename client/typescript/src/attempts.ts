@@ -1,6 +1,6 @@
 import {positive} from "./arguments.js";
 import {RETRY_WINDOW_MS} from "./change.js";
-import type {Discovery} from "./discovery.js";
+import type {Discovery, Waiter} from "./discovery.js";
 import type {Endpoint, Endpoints} from "./endpoints.js";
 import {GrammeError, problemError, type Outcome} from "./errors.js";
 import {MAX_HEDGES, type Hedging, type Latency} from "./hedging.js";
@@ -83,6 +83,7 @@ export class Attempts {
   #limitMs: number;
   #failures = 0;
   #hedges = 0;
+  #hasStarted = false;
   #failsOver = false;
   #sentAt = -Infinity;
   #isHedged = false;
@@ -122,9 +123,15 @@ export class Attempts {
     const cluster = this.#cluster;
     cluster.checkActive(this.#signal);
     const time = now();
-    const proxy = cluster.endpoints.untriedProxy(this.#tried, time, Boolean(call.waitMs));
+    const proxies = this.#hasStarted ? [] : cluster.endpoints.bypassedProxies(time, Boolean(call.waitMs));
+    this.#hasStarted = true;
+    if (proxies.length > 0) {
+      // A proxy may have been switched since it failed.
+      const checks = proxies.map(async (proxy) => cluster.discovery?.check(proxy, this.#nextStep()));
+      return Promise.all(checks).then(() => this.send(call));
+    }
     cluster.probeStalledEndpoints(time);
-    const endpoint = proxy ?? cluster.endpoints.choose(this.#tried, time);
+    const endpoint = cluster.endpoints.choose(this.#tried, time);
     this.#tried.push(endpoint);
     const send = (traceparent?: string) =>
       this.#sendTo(endpoint, traceparent ? {...call, headers: {...call.headers, traceparent}} : call, time);
@@ -253,7 +260,7 @@ export class Attempts {
     const {endpoints, hedging, maxAttempts} = this.#cluster;
     const delayMs = Math.ceil((latency?.delayMs ?? Infinity) * 2 ** this.#hedges);
     const mayHedge = this.#failures === this.#hedges && this.#hedges < Math.min(MAX_HEDGES, maxAttempts - 1);
-    if (!mayHedge || endpoint.isBypassed || delayMs > limitMs / 2 || !hedging?.hasToken) {
+    if (!mayHedge || delayMs > limitMs / 2 || !hedging?.hasToken) {
       return undefined;
     }
     if (call.change && !(endpoint.hasRecentTime(time + delayMs) && endpoints.hasAlternative(this.#tried, time))) {
@@ -352,17 +359,17 @@ export class Attempts {
     if (call.accepts?.includes(type)) {
       return reply;
     }
-    if ((status === 401 || status === 403) && this.#returnsToProxy(endpoint)) {
-      return transportError(endpoint, `the member refused the call as ${type}`, "none");
-    }
     const retryAfterMs = Number(headers["retry-after"]) * 1000 || undefined;
-    return problemError(problem, {status, node, requestId, retryAfterMs});
+    return this.returnToProxy(endpoint, status) ?? problemError(problem, {status, node, requestId, retryAfterMs});
   }
 
-  /** A gateway may add credentials, so a member's refusal is final only if the gateway cannot take the call. */
-  #returnsToProxy(member: Endpoint): boolean {
+  /** Returns a retryable error in place of a member's refusal of the credentials, which a gateway may add. */
+  returnToProxy(member: Endpoint, status: number): GrammeError | undefined {
     const {endpoints, maxAttempts} = this.#cluster;
-    return this.#failures + 2 < maxAttempts && endpoints.isDetour(member) && endpoints.endReferrals();
+    const isRefusedDetour = (status === 401 || status === 403) && endpoints.isDetour(member);
+    return isRefusedDetour && this.#failures + 2 < maxAttempts && endpoints.endReferrals()
+      ? transportError(member, `the member refused the call with ${status}`, "none")
+      : undefined;
   }
 
   /** Records whether the last attempt's node has served it. One that responds but cannot serve loses its turn. */
@@ -386,11 +393,15 @@ export class Attempts {
     this.#observer?.onError(error);
   }
 
-  /** Looks for another endpoint after a failure. Each step of that leaves half of the time to the call. */
+  /** Each step of a search for an endpoint leaves half of the time to the call. */
+  #nextStep(): Waiter {
+    return {deadline: now() + Math.min(this.#cluster.attemptTimeoutMs, this.remainingMs / 2), signal: this.#signal};
+  }
+
+  /** Looks for another endpoint after a failure. */
   async #failOver(failed: Endpoint, error: GrammeError): Promise<void> {
     const cluster = this.#cluster;
-    const stepMs = () => Math.min(cluster.attemptTimeoutMs, this.remainingMs / 2);
-    await cluster.discovery?.findAlternative(this.#tried, () => ({deadline: now() + stepMs(), signal: this.#signal}));
+    await cluster.discovery?.findAlternative(this.#tried, () => this.#nextStep());
     cluster.reportFailover(failed, error.message);
   }
 
@@ -413,9 +424,7 @@ export class Attempts {
     const fenceMs = error.outcome === "none" ? 0 : Math.ceil(this.#mayStartUntil - now());
     const pauseMs = Math.max(isOverloaded ? this.#overloadPauseMs(error) : this.#pauseMs(error), fenceMs);
     const end = Math.min(this.#deadline, isChange ? this.#startedAt + RETRY_WINDOW_MS : Infinity);
-    const leavesProxy =
-      failed?.isBypassed && this.#tried.indexOf(failed) === this.#tried.length - 1 && cluster.endpoints.goesAround;
-    const isFree = this.#failsOver || isExcused || isOverloaded || error.status === 429 || leavesProxy;
+    const isFree = this.#failsOver || isExcused || isOverloaded || error.status === 429;
     if (now() + pauseMs >= end || !(isFree || cluster.budget.allowsRetry())) {
       return false;
     }

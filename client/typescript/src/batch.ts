@@ -134,6 +134,10 @@ async function attempt(cluster: Cluster, attempts: Attempts, slots: Slot[], sign
   if (results.some(({status}) => status === EXPIRED)) {
     attempts.onExpired();
   }
+  const retry = results.every(({status}) => status === 403) && attempts.returnToProxy(reply.endpoint, 403);
+  if (retry) {
+    throw retry;
+  }
   const [first] = results;
   const hasFailed = first && results.every(({status}) => status >= 500);
   attempts.onResult(reply.endpoint, hasFailed ? problemError(first.problem ?? {}, {status: first.status}) : undefined);

@@ -77,7 +77,7 @@ export class Discovery {
     this.#update();
     for (const proxy of endpoints.configured) {
       if (proxy.isProxy && proxy.state === "silent" && this.#members.size > 0) {
-        await this.#check(proxy, nextStep());
+        await this.check(proxy, nextStep());
       }
     }
     const waiter = nextStep();
@@ -88,23 +88,26 @@ export class Discovery {
     }
   }
 
-  /** Determines whether a proxy is unreachable. If the call has too little time for that, it goes on in the background. */
-  async #check(proxy: Endpoint, waiter?: Waiter): Promise<void> {
+  /**
+   * Determines whether a proxy is unreachable, or leads to another cluster. If the call has too little time for that,
+   * it goes on in the background.
+   */
+  async check(proxy: Endpoint, waiter?: Waiter): Promise<void> {
     const client = this.#client;
     const startedAt = now();
-    const limitMs = waiter ? waiter.deadline - startedAt : client.timeoutMs;
     const response = await client.askRing(proxy, "OPTIONS", {...this.identity}, waiter).catch(ignore);
-    const hasHung = now() - startedAt >= 0.9 * limitMs - 1;
-    if (response) {
-      proxy.state = response.status === 421 ? "foreign" : "responds";
-    } else if (waiter && hasHung && limitMs < Math.min(client.attemptTimeoutMs / 2, client.timeoutMs / 8)) {
-      void this.#check(proxy);
-    } else if (proxy.state === "silent" && !waiter?.signal?.aborted) {
+    const elapsedMs = now() - startedAt;
+    const hasHung = elapsedMs >= Math.min(client.attemptTimeoutMs / 2, client.timeoutMs / 8);
+    if (response?.status === 421) {
+      proxy.state = "foreign";
+    } else if (response) {
+      proxy.state = proxy.state === "referring" && response.headers["gramme-cluster"] ? "referring" : "responds";
+    } else if (waiter && !hasHung && elapsedMs >= 0.9 * (waiter.deadline - startedAt) - 1) {
+      void this.check(proxy);
+    } else if (proxy.state !== "foreign" && !waiter?.signal?.aborted) {
       proxy.state = "unreachable";
-      proxy.isStalled = false;
-      if (hasHung) {
-        proxy.onStalled();
-      }
+      proxy.onFailed();
+      proxy.isStalled = hasHung;
     }
   }
 

@@ -178,12 +178,16 @@ export class Endpoints {
     return current.every(({isProxy, state}) => isProxy || state === "foreign") ? current : [];
   }
 
+  /** Whether all endpoints lead to another cluster. */
+  get isSwitched(): boolean {
+    const proxies = this.#proxies;
+    return proxies.length > 0 && proxies.every(({state}) => state === "foreign");
+  }
+
   /** The reserves that the configured endpoints permit at present, whether or not they are confirmed. */
   get permitted(): readonly Endpoint[] {
-    const proxies = this.#proxies;
-    const mayUseMembers = proxies.every(({isBypassed}) => isBypassed);
-    const isSwitched = proxies.length > 0 && proxies.every(({state}) => state === "foreign");
-    return isSwitched ? [] : this.reserves.filter(({host}) => mayUseMembers || host);
+    const mayUseMembers = this.#proxies.every(({isBypassed}) => isBypassed);
+    return this.isSwitched ? [] : this.reserves.filter(({host}) => mayUseMembers || host);
   }
 
   /** The usable endpoints, of which there is at least one. */
@@ -196,19 +200,14 @@ export class Endpoints {
   #group(tried: readonly Endpoint[], time: number): readonly Endpoint[] {
     const {configured, zone} = this;
     const near = zone ? this.all.filter((endpoint) => endpoint.zone === zone) : [];
-    if (near.some((endpoint) => !tried.includes(endpoint) && !endpoint.isAvoided(time))) {
-      return near;
+    const referring = configured.filter(({isProxy, state}) => isProxy && state === "referring");
+    for (const preferred of [referring, near]) {
+      if (preferred.some((endpoint) => !tried.includes(endpoint) && !endpoint.isAvoided(time))) {
+        return preferred;
+      }
     }
     const areWell = configured.every(({isUsable, isFailing}) => isUsable && !isFailing);
     return areWell && tried.length < configured.length ? configured : this.all;
-  }
-
-  /** Whether no endpoint can serve, and a member is ready to stand in. */
-  get goesAround(): boolean {
-    return (
-      this.configured.every(({isBypassed, isUsable}) => isBypassed || !isUsable) &&
-      this.reserves.some(({isUsable}) => isUsable)
-    );
   }
 
   /** Whether this is a member that stands in for the proxies. */
@@ -216,22 +215,21 @@ export class Endpoints {
     return endpoint.host === undefined && this.reserves.includes(endpoint) && this.#proxies.length > 0;
   }
 
-  /** Returns the calls to the proxies that have referred them to the members, if there are any. */
+  /** Returns the calls to the proxies that respond, if there are any. */
   endReferrals(): boolean {
-    const referring = this.#proxies.filter(({state}) => state === "referring");
-    referring.forEach((proxy) => (proxy.state = "responds"));
-    return referring.length > 0;
+    const responding = this.#proxies.filter(({state}) => state === "responds" || state === "referring");
+    responding.forEach((proxy) => (proxy.state = "responds"));
+    return responding.length > 0;
   }
 
-  /** A proxy may have been switched since the last call, so each call tries it, unless it has just hung. */
-  untriedProxy(tried: readonly Endpoint[], time: number, isLongPoll: boolean): Endpoint | undefined {
-    if (!this.goesAround) {
-      return undefined;
+  /** Returns the proxies that a call would go around, except those that have just hung. */
+  bypassedProxies(time: number, isLongPoll: boolean): Endpoint[] {
+    if (!this.configured.every(({isBypassed, isUsable}) => isBypassed || !isUsable) || this.reserves.length === 0) {
+      return [];
     }
-    const hasHung = ({isStalled, restsUntil}: Endpoint) =>
-      isStalled && (isLongPoll || time < restsUntil + PROBE_DELAY_MS);
-    const proxy = this.#proxies.find((each) => !tried.includes(each) && !hasHung(each));
-    return proxy && Object.assign(proxy, {isStalled: false});
+    return this.#proxies.filter(
+      ({isStalled, restsUntil}) => !(isStalled && (isLongPoll || time < restsUntil + PROBE_DELAY_MS)),
+    );
   }
 
   /** A reserve whose node is gone must be confirmed again before it receives the token. */

@@ -99,7 +99,7 @@ export async function* feed<T>(scope: Scope<T>, options: FeedOptions): AsyncGene
       }
       const isRotated = error.status === 401 && cluster.token() !== token;
       // Until a node has accepted the feed, a failure may be a wrong address, which no retry mends.
-      if (!endpoint || !(error.retryable || isRotated || (error.status ?? 0) >= 500)) {
+      if (!endpoint || cluster.endpoints.isSwitched || !(error.retryable || isRotated || (error.status ?? 0) >= 500)) {
         throw withoutEffect(error);
       }
       options.onRetry?.(withoutEffect(error));

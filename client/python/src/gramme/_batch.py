@@ -253,6 +253,11 @@ class _Batch(Bound[M]):
         last_of_key = {each.path: each for each in pending}
         unresolved, expired_keys = [], set()
         results = json.loads(response.body)["results"]
+        if all(result["status"] == 403 for result in results) and (
+            retry := attempts.return_to_proxy(from_problem(results[0]["problem"], 403))
+        ):
+            _fail_all(pending, retry)
+            return pending
         has_progressed = any("problem" not in result for result in results)
         for each, result in zip(pending, results, strict=True):
             starts_over = each.on_result(result)
@@ -267,7 +272,7 @@ class _Batch(Bound[M]):
             is_unresolved = starts_over or was_skipped or (failure and failure.retryable)
             if each.path in expired_keys or (is_unresolved and last_of_key[each.path] is each):
                 unresolved.append(each)
-        attempts.on_result(pending[0].result.error if all(each.result.error for each in pending) else None)
+        attempts.on_batch_result(pending[0].result.error if all(each.result.error for each in pending) else None)
         return unresolved
 
 

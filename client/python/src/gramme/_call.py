@@ -118,17 +118,15 @@ class Attempts:
 
     def send(self, call: Call) -> Op[Response]:
         """Makes one attempt. Returns a success or the absence of a key, and raises any other result."""
-        core = self._core
-        if not self._tried and core.directory.has_unchecked_proxy:
-            # The last call had no time left to check the proxy.
-            yield from core.discovery.find_alternative((), self._pool, self._deadline)
+        if not self._tried:
+            yield from self._core.discovery.check_proxies(self._pool, self._deadline, is_long_poll=call.wait > 0)
         if self._observer:
             return (yield from self._observer.attempt(partial(self._send, call), lambda: self.endpoint.url))
         return (yield from self._send(call, {}))
 
     def _send(self, call: Call, trace: dict[str, str]) -> Op[Response]:
         core, now = self._core, monotonic()
-        endpoint = self.endpoint = core.choose(self._tried, now, call.wait > 0)
+        endpoint = self.endpoint = core.choose(self._tried, now)
         self._sent, self._has_lost_turn = now, False
         if core.closed:
             raise GrammeError("the client is closed", "closed")
@@ -176,8 +174,7 @@ class Attempts:
             self.on_result(error)
             if error.type == "key-not-found" and call.kind is Kind.READ:
                 return result
-            if error.status in (401, 403) and self._returns_to_proxy():
-                error = TransportError(f"the member refused the call: {error}", "transport", retryable=True)
+            error = self.return_to_proxy(error) or error
         else:
             error = _transport_error(result)
             endpoint.on_foreign_result(result)
@@ -209,10 +206,13 @@ class Attempts:
             core.hedging.on_overload()
         raise error
 
-    def _returns_to_proxy(self) -> bool:
-        """A gateway may add credentials, so a member's refusal is final only if the gateway cannot take the call."""
+    def return_to_proxy(self, error: GrammeError) -> GrammeError | None:
+        """Returns a retryable error in place of a member's refusal of the credentials, which a gateway may add."""
         directory, has_attempts = self._core.directory, self._failures + 2 < self._core.settings.max_attempts
-        return has_attempts and directory.is_detour(self.endpoint) and directory.end_referrals()
+        is_refused_detour = error.status in (401, 403) and directory.is_detour(self.endpoint)
+        if is_refused_detour and has_attempts and directory.end_referrals():
+            return TransportError(f"the member refused the call: {error}", "transport", retryable=True)
+        return None
 
     def on_result(self, error: GrammeError | None) -> None:
         """Records whether the last attempt's node has served it. One that responds but cannot serve loses its turn."""
@@ -223,6 +223,13 @@ class Attempts:
             self._has_lost_turn = error.type != "overloaded" or bool(zone and endpoint.zone == zone)
             if self._has_lost_turn and not endpoint.is_avoided(self._sent):
                 endpoint.avoid(monotonic())
+
+    def on_batch_result(self, error: GrammeError | None) -> None:
+        """Like `on_result`. A node that is not serving responds to a batch with 200, and fails each operation."""
+        self.on_result(error)
+        if error and error.type in _NOT_SERVING:
+            self._has_lost_turn = self._fails_over = True
+            self.endpoint.avoid(monotonic())
 
     def report(self, error: GrammeError) -> None:
         """Reports a failure within a successful response as the call's error."""
@@ -255,7 +262,6 @@ class Attempts:
         delay: float = latency.delay * 2**self._hedges
         if (
             delay > limit / 2
-            or endpoint.is_bypassed
             or self._failures + 1 >= core.settings.max_attempts
             or (call.kind is not Kind.READ and not endpoint.has_recent_time(now + delay))
             or not core.has_alternative(endpoint, now)
@@ -305,9 +311,7 @@ class Attempts:
         end = self._deadline if kind is Kind.READ else min(self._deadline, self._started + _RETRY_WINDOW_SECONDS)
         if is_overloaded:
             seconds = max(self._overload_pause(error), self._not_before - monotonic())
-        leaves_proxy = self.endpoint.is_bypassed and self._tried.count(self.endpoint.url) == 1
         is_free = fails_over or is_excused or is_overloaded or error.status == 429
-        is_free |= leaves_proxy and core.directory.goes_around
         if monotonic() + seconds >= end or not (is_free or core.take_retry_token()):
             return False
         yield Sleep(seconds)

@@ -96,10 +96,10 @@ class Core:
     def endpoints(self) -> list[Endpoint]:
         return self.directory.usable
 
-    def choose(self, tried: Sequence[str], now: float, is_long_poll: bool = False) -> Endpoint:
+    def choose(self, tried: Sequence[str], now: float) -> Endpoint:
         """Takes turns among the endpoints, preferring untried ones and then those that are not being avoided."""
         self._turn += 1
-        endpoints = self.directory.candidates(tried, now, is_long_poll)
+        endpoints = self.directory.candidates(tried, now)
         endpoint = endpoints[self._turn % len(endpoints)]
         if not tried and not endpoint.is_avoided(now):
             return endpoint

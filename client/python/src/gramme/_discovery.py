@@ -24,8 +24,8 @@ _MIN_INTERVAL_SECONDS = 1
 _MAX_INTERVAL_SECONDS = 30
 _OPTIONAL_PROBE_SECONDS = 0.25
 """A call that has its result waits no longer for members, which may be unreachable."""
-_MIN_PROOF_SHARE = 1 / 8
-"""A probe that gets less of the client's timeout and has no response does not show that a proxy is unreachable."""
+_HANG_SHARE = 1 / 8
+"""A proxy hangs if it is silent for this part of the client's timeout. A shorter silence shows nothing."""
 
 
 class Discovery:
@@ -82,18 +82,30 @@ class Discovery:
             if (yield from self._confirm(reserve, pool, deadline)):
                 return
 
+    def check_proxies(self, pool: Pool, deadline: float, is_long_poll: bool) -> Op[None]:
+        """Precedes a call, which must not go around a proxy that has been switched since it failed."""
+        if self._endpoints.has_unchecked_proxy:
+            # The last call had no time left for this.
+            yield from self.find_alternative((), pool, deadline)
+        else:
+            for proxy in self._endpoints.bypassed_proxies(monotonic(), is_long_poll):
+                yield from self._check(proxy, self._halfway(deadline))
+
     def _check(self, proxy: Endpoint, deadline: float) -> Op[None]:
-        """Determines whether a proxy is unreachable."""
+        """Determines whether a proxy is unreachable, or leads to another cluster."""
         started, settings = monotonic(), self._settings
         result = yield from self._ask(proxy, "OPTIONS", Pool.PROBES, deadline)
         elapsed = monotonic() - started
-        has_hung = elapsed >= 0.9 * (deadline - started)
-        was_cut_short = deadline - started < min(settings.attempt_timeout / 2, _MIN_PROOF_SHARE * settings.timeout)
-        if isinstance(result, Response):
-            proxy.state = State.FOREIGN if result.status == WRONG_CLUSTER else State.RESPONDS
-        elif proxy.state is State.SILENT and not (has_hung and was_cut_short):
-            proxy.state, proxy.is_stalled = State.UNREACHABLE, has_hung
-            proxy.avoid(monotonic(), at_least=elapsed)
+        has_hung = elapsed >= min(settings.attempt_timeout / 2, _HANG_SHARE * settings.timeout)
+        if not isinstance(result, Response):
+            was_cut_short = not has_hung and elapsed >= 0.9 * (deadline - started)
+            if proxy.state is not State.FOREIGN and not was_cut_short:
+                proxy.state, proxy.is_stalled = State.UNREACHABLE, has_hung
+                proxy.avoid(monotonic(), at_least=elapsed)
+        elif result.status == WRONG_CLUSTER:
+            proxy.state = State.FOREIGN
+        elif proxy.state is not State.REFERS or "Gramme-Cluster" not in result.headers:
+            proxy.state = State.RESPONDS
 
     def _halfway(self, deadline: float) -> float:
         now = monotonic()

@@ -123,12 +123,17 @@ class Endpoints:
         return current if all(each.is_proxy or each.state is State.FOREIGN for each in current) else []
 
     @property
+    def is_switched(self) -> bool:
+        """Whether all endpoints lead to another cluster."""
+        proxies = self._proxies
+        return bool(proxies) and all(each.state is State.FOREIGN for each in proxies)
+
+    @property
     def permitted(self) -> list[Endpoint]:
         """The reserves that the configured endpoints permit at present, whether or not they are confirmed."""
-        proxies = self._proxies
-        if proxies and all(each.state is State.FOREIGN for each in proxies):
+        if self.is_switched:
             return []
-        may_use_members = all(each.is_bypassed for each in proxies)
+        may_use_members = all(each.is_bypassed for each in self._proxies)
         return [each for each in self.reserves.values() if each.host or may_use_members]
 
     @property
@@ -144,31 +149,31 @@ class Endpoints:
         return not endpoint.host and endpoint.url in self.reserves and bool(self._proxies)
 
     def end_referrals(self) -> bool:
-        """Returns the calls to the proxies that have referred them to the members, if there are any."""
-        referring = [each for each in self._proxies if each.state is State.REFERS]
-        for proxy in referring:
+        """Returns the calls to the proxies that respond, if there are any."""
+        responding = [each for each in self._proxies if each.state in (State.RESPONDS, State.REFERS)]
+        for proxy in responding:
             proxy.state = State.RESPONDS
-        return bool(referring)
+        return bool(responding)
 
-    def candidates(self, tried: Sequence[str], now: float, is_long_poll: bool) -> list[Endpoint]:
+    def bypassed_proxies(self, now: float, is_long_poll: bool) -> list[Endpoint]:
+        """Returns the proxies that a call would go around, except those that have just hung."""
+        if not all(each.is_bypassed or not each.is_usable for each in self.configured) or not self.reserves:
+            return []
+        return [
+            each
+            for each in self._proxies
+            if not (each.is_stalled and (is_long_poll or now < each.rests_until + _PROBE_DELAY_SECONDS))
+        ]
+
+    def candidates(self, tried: Sequence[str], now: float) -> list[Endpoint]:
         """Returns the endpoints that take turns for an attempt."""
-        # A proxy may have been switched since the last call, so each call tries it, unless it has just hung.
-        for proxy in self.configured:
-            has_hung = proxy.is_stalled and (is_long_poll or now < proxy.rests_until + _PROBE_DELAY_SECONDS)
-            if proxy.is_bypassed and not has_hung and proxy.url not in tried and self.goes_around:
-                proxy.end_stall()
-                return [proxy]
+        referring = [each for each in self.configured if each.is_proxy and each.state is State.REFERS]
         near = [each for each in self.usable if each.zone == self._zone] if self._zone else []
-        if any(each.url not in tried and not each.is_avoided(now) for each in near):
-            return near
+        for preferred in (referring, near):
+            if any(each.url not in tried and not each.is_avoided(now) for each in preferred):
+                return preferred
         are_well = all(each.is_usable and not each.rest for each in self.configured)
         return self.configured if are_well and not near and len(tried) < len(self.configured) else self.usable
-
-    @property
-    def goes_around(self) -> bool:
-        """Whether no endpoint can serve, and a member is ready to stand in."""
-        has_member = any(each.is_usable for each in self.reserves.values())
-        return has_member and all(each.is_bypassed for each in self.configured if each.is_usable)
 
     def report(self, endpoint: Endpoint, reason: str) -> None:
         """Logs a failover, once until the endpoint serves a call again."""

@@ -99,6 +99,7 @@ class Feed(Generic[V]):
             except GrammeError as error:
                 error.outcome = "none"
                 is_temporary = error.retryable or error.status == 429 or (error.status or 0) >= 500
+                is_temporary &= not self._core.directory.is_switched
                 if not ((self._has_opened and is_temporary) or attempts.has_outdated_token(error)):
                     raise
                 if not self._core.closed:

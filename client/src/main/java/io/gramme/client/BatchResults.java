@@ -54,6 +54,18 @@ final class BatchResults {
                         results.get(0).at("problem").raw());
     }
 
+    /** Returns the response, or one failure in its place if the whole batch should be repeated. */
+    static RawAnswer asOneRefusal(RawAnswer response) {
+        RawAnswer outage = asOneOutage(response);
+        return ErrorMapper.isUnavailable(outage) ? outage : asOneExpiry(response);
+    }
+
+    /** Whether the token may do none of the operations. */
+    static boolean areAllForbidden(RawAnswer response) {
+        List<Json> results = parse(response);
+        return !results.isEmpty() && results.stream().allMatch(result -> status(result) == 403);
+    }
+
     /** Returns the error of the first operation that has failed, or {@code null}. */
     static @Nullable GrammeException firstError(FinalResponse response) {
         for (Json result : parse(response.raw())) {

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -94,13 +95,28 @@ final class EndpointGuard {
         return proxies;
     }
 
-    /** Returns the requests to a proxy that has referred them to the members. Returns whether it had. */
+    /** Returns the requests to a proxy that has referred them to the members. Returns whether the proxy responds. */
     boolean endReferral(URI proxy) {
-        Endpoint endpoint = endpoints.get(proxy);
-        return endpoint != null && change(endpoint, State.REFERS, State.RESPONDS);
+        Endpoint endpoint = Objects.requireNonNull(endpoints.get(proxy));
+        change(endpoint, State.REFERS, State.RESPONDS);
+        return endpoint.state == State.RESPONDS;
     }
 
-    /** A proxy that has been silent for this long is considered to hang. */
+    /** Determines whether a proxy is unreachable, or leads to another cluster. The future does not fail. */
+    CompletableFuture<?> check(URI proxy, Runnable onNoResponse) {
+        Endpoint endpoint = Objects.requireNonNull(endpoints.get(proxy));
+        State before = endpoint.state;
+        return wire.exchange(proxy, identity.probe(), checkTimeout).handle((response, failure) -> {
+            if (response == null) {
+                onNoResponse.run();
+                return change(endpoint, before, State.UNREACHABLE);
+            }
+            // The probe does not show that the node serves again.
+            boolean stillRefers = before == State.REFERS && response.header("gramme-cluster") != null;
+            return !stillRefers && change(endpoint, before, stateAfter(response, State.RESPONDS));
+        });
+    }
+
     Duration checkTimeout() {
         return checkTimeout;
     }
@@ -147,10 +163,7 @@ final class EndpointGuard {
                 && !members.isEmpty()
                 && (change(endpoint, State.RESPONDS, State.CHECKING)
                         || change(endpoint, State.REFERS, State.CHECKING))) {
-            wire.exchange(address, identity.probe(), checkTimeout).whenComplete((checked, failure) -> {
-                State next = checked == null ? State.UNREACHABLE : stateAfter(checked, State.RESPONDS);
-                change(endpoint, State.CHECKING, next);
-            });
+            check(address, () -> {});
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -169,7 +170,17 @@ final class FeedReader<K, V> {
     }
 
     private void connect() {
-        updateRegionNodes().refresh();
+        RegionNodes current = updateRegionNodes();
+        current.refresh();
+        CompletableFuture<?> check = current.checkProxies();
+        if (check != null) {
+            check.thenRun(this::openOrEnd);
+        } else {
+            openOrEnd();
+        }
+    }
+
+    private void openOrEnd() {
         if (!open()) {
             onReady.run();
         }

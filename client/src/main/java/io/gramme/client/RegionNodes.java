@@ -146,26 +146,21 @@ final class RegionNodes {
     }
 
     /**
-     * Returns a bypassed proxy that a request must try before the members, or {@code null}. A proxy may have been
-     * switched since the last request, so each request tries it, unless it has just hung.
+     * Probes the proxies that a request would go around, because they may have been switched since they failed. One that
+     * has just hung is left to the probes in the background. Returns {@code null} if there is nothing to wait for.
      */
     @Nullable
-    Node untriedProxy(Set<Node> tried) {
-        Node untried = null;
-        for (Node proxy : proxies) {
-            if (!isBypassed(proxy)) {
-                return null;
-            } else if (!tried.contains(proxy)
-                    && !proxy.hasJustHung(guard.checkTimeout().toNanos(), wire.nanos())) {
-                untried = proxy;
-            }
+    CompletableFuture<?> checkProxies() {
+        List<Node> all = proxies;
+        if (all.isEmpty() || routes.ring == null || !all.stream().allMatch(each -> guard.isBypassed(each.address()))) {
+            return null;
         }
-        // Without a member to go to, the proxies take turns as usual.
-        return routes.all.size() > proxies.size() ? untried : null;
-    }
-
-    boolean isBypassed(Node node) {
-        return guard.isBypassed(node.address());
+        long startNanos = wire.nanos();
+        CompletableFuture<?>[] checks = all.stream()
+                .filter(proxy -> !proxy.hasJustHung(guard.checkTimeout().toNanos() / 2, startNanos))
+                .map(proxy -> guard.check(proxy.address(), () -> proxy.onSlowAttempt(startNanos, wire.nanos())))
+                .toArray(CompletableFuture<?>[]::new);
+        return checks.length == 0 ? null : CompletableFuture.allOf(checks);
     }
 
     /** Whether this is a member that stands in for the proxies. */
@@ -177,7 +172,7 @@ final class RegionNodes {
         return permitted.contains(node);
     }
 
-    /** Returns the requests to the proxies that have referred them to the members. Returns whether there are any. */
+    /** Returns the requests to the proxies that respond. Returns whether there are any. */
     boolean endReferrals() {
         boolean hasEnded = false;
         for (Node proxy : proxies) {
@@ -599,7 +594,7 @@ final class RegionNodes {
                 nodes.add(node);
             }
             if (node.isUp() && guard.isBypassed(node.address())) {
-                // Only a node that is avoided gets probes, and no turn after a request has tried it.
+                // Only a probe can end the bypass, and only a node that is avoided gets probes.
                 node.onSlowAttempt(wire.nanos(), wire.nanos());
             }
         }

@@ -60,9 +60,7 @@ final class RequestExecution {
     private final Set<Node> triedNodes = new HashSet<>();
     private final List<Attempt> inFlight = new ArrayList<>();
     private SenderPool.@Nullable Sender sender;
-    /** Whether the last attempt only checks that a proxy is still down. */
-    private boolean triesBypassedProxy;
-
+    private boolean hasCheckedProxies;
     private int sentCount;
     private int retries;
     private int hedges;
@@ -173,6 +171,13 @@ final class RequestExecution {
             onRefused(nodes, refusal, remainingMillis);
             return;
         }
+        CompletableFuture<?> check = hasCheckedProxies ? null : nodes.checkProxies();
+        hasCheckedProxies = true;
+        if (check != null) {
+            state = State.PAUSED;
+            check.thenRun(this::onPauseEnded);
+            return;
+        }
         // An eighth of the time is kept for the endpoints, in case the members are unreachable.
         if (sentCount > 0
                 && 8 * remainingMillis > requests.settings().requestTimeout().toMillis()
@@ -215,12 +220,6 @@ final class RequestExecution {
     }
 
     private @Nullable Node reserve(RegionNodes nodes) {
-        Node proxy = nodes.untriedProxy(triedNodes);
-        if (proxy != null) {
-            // Waiting for a slot would keep the request from the members, which have free ones.
-            proxy.load().onSend();
-            return proxy;
-        }
         Set<Node> avoided = avoidedNodes(nodes);
         if (call.isStrong()) {
             return nodes.reserveProposer(call.key(), avoided);
@@ -261,7 +260,6 @@ final class RequestExecution {
             callToSend = repeatCall.get();
             attempt.isRepeat = true;
         }
-        triesBypassedProxy = node == nodes.untriedProxy(triedNodes);
         triedNodes.add(node);
         sentCount++;
         inFlight.add(attempt);
@@ -301,7 +299,6 @@ final class RequestExecution {
                 && requests.hedging().budget().hasToken();
         return kind != null
                 && kind.mayHedge()
-                && !triesBypassedProxy
                 && hedges < Hedging.MAX_HEDGES
                 && sentCount < Math.min(maxAttempts, attempt.nodes.nodeCount())
                 && (call.isRead() || mayHedgeWrite);
@@ -376,17 +373,23 @@ final class RequestExecution {
                 .apply(received, nowNanos);
         // If no time is left to repeat a batch, each operation keeps its own result.
         boolean mayRepeatBatch = call.path().equals(Paths.BATCH) && remainingMillis() > elapsed.toMillis();
-        // A gateway may add credentials, so a member's refusal is final only if the gateway cannot take the request.
-        if ((status == 401 || status == 403)
-                && attempt.number + 1 < requests.settings().maxAttempts()
-                && attempt.nodes.isDetour(attempt.node)
-                && attempt.nodes.endReferrals()) {
+        if (response != null && returnsToProxy(attempt, response)) {
             response = null;
-            failure = new WireException("the member refused the request with " + status, false, false);
+            failure = new WireException("the member refused the credentials", false, false);
         }
         handleResult(
-                attempt, response != null && mayRepeatBatch ? BatchResults.asOneExpiry(response) : response, failure);
+                attempt, response != null && mayRepeatBatch ? BatchResults.asOneRefusal(response) : response, failure);
         requests.queue().onCapacity();
+    }
+
+    /** A gateway may add credentials, so a member's refusal is final only if the gateway cannot take the request. */
+    private boolean returnsToProxy(Attempt attempt, RawAnswer response) {
+        return attempt.nodes.isDetour(attempt.node)
+                && attempt.number + 1 < requests.settings().maxAttempts()
+                && (response.status() == 401
+                        || response.status() == 403
+                        || (call.path().equals(Paths.BATCH) && BatchResults.areAllForbidden(response)))
+                && attempt.nodes.endReferrals();
     }
 
     private synchronized void handleResult(Attempt attempt, @Nullable RawAnswer response, @Nullable Throwable failure) {
@@ -443,8 +446,7 @@ final class RequestExecution {
             // This retry stands for the hedge that was about to be sent.
             requests.hedging().budget().tryAcquire();
         }
-        boolean isBudgetExempt =
-                isRefused || isRateLimited || hasExpired || isExcused || isOverloaded || triesBypassedProxy;
+        boolean isBudgetExempt = isRefused || isRateLimited || hasExpired || isExcused || isOverloaded;
         if (!cause.retryable()
                 || sentCount >= maxAttempts
                 || remainingMillis() <= 0

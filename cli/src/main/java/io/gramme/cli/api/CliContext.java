@@ -220,9 +220,16 @@ public final class CliContext {
         return http().send(baseUris(), request);
     }
 
-    /** Learns the cluster's id, so that a long command fails if its endpoints are switched to another cluster. */
+    /**
+     * Learns the cluster's id, so that a long command fails if its endpoints are switched to another cluster. If no
+     * endpoint responds promptly, a later call tries again.
+     */
     public void pinCluster() {
-        send(CliRequest.get("/v1/ring"));
+        for (URI baseUri : baseUris()) {
+            if (!endpointOrder.guard().knowsCluster()) {
+                http().fetchRing(baseUri);
+            }
+        }
     }
 
     /** Returns the document at a path of the data port, or fails. */

@@ -86,6 +86,10 @@ final class MemberGuard {
                 .forEach(configured::add);
     }
 
+    boolean knowsCluster() {
+        return !cluster.isEmpty();
+    }
+
     List<URI> endpoints() {
         return endpoints;
     }

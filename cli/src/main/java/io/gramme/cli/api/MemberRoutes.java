@@ -69,7 +69,9 @@ public final class MemberRoutes {
                 result -> http.startTimes().onStatus(result.path("status").asInt()));
         if (!results.isEmpty()
                 && results.valueStream()
-                        .allMatch(result -> result.at("/problem/type").asText().endsWith("/not-enough-replicas"))) {
+                        .allMatch(result -> result.at("/problem/type")
+                                .asText()
+                                .matches(".*/(not-enough-replicas|draining|region-not-serving)"))) {
             http.guard().onCannotServe(batch.baseUri());
         }
     }

@@ -57,7 +57,6 @@ public final class WatchCommand implements Callable<Integer> {
             throw CommandFailure.usage("--count is " + count + "; it must be at least 1");
         }
         KeyName name = strong.applyTo(key.parse());
-        cli.pinCluster();
         NodeHttp http = cli.pollingHttp(POLL_TIMEOUT);
         Duration timeout = cli.timeoutOr(FOREVER);
         long startNanos = System.nanoTime();
@@ -69,6 +68,7 @@ public final class WatchCommand implements Callable<Integer> {
             if (remaining.isNegative() || remaining.isZero()) {
                 return ExitCodes.OK;
             }
+            cli.pinCluster();
             CliResponse response = poll(http, name, lastState, remaining);
             if (response.status() == HTTP_NOT_MODIFIED) {
                 // Avoid a busy loop if the node responds immediately instead of holding the request.

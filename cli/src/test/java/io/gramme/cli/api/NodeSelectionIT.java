@@ -161,9 +161,20 @@ class NodeSelectionIT {
         assertThat(postRequests(n2)).isEmpty();
     }
 
+    private void serveOnlyData() {
+        List.of(n1, n2).forEach(node -> node.on("GET /version", 404, Map.of(), "{}"));
+    }
+
+    @Test
+    void usesAnEndpointThatIsAForwardedAdminPort() {
+        stubCluster(ClosedPort.ADDRESS, ClosedPort.ADDRESS);
+        assertThat(run("node", "drain", "n2").code()).isZero();
+    }
+
     @Test
     void reportsThatNoAdminAddressIsReachable() {
         stubCluster(ClosedPort.ADDRESS, ClosedPort.ADDRESS);
+        serveOnlyData();
         InProcessCli.Result result = run("node", "drain", "n2");
         assertThat(result.code()).isEqualTo(ExitCodes.UNAVAILABLE);
         assertThat(result.err())
@@ -174,6 +185,7 @@ class NodeSelectionIT {
     @Test
     void waitFromAnotherMachineUsesTheDataPorts() {
         stubCluster(ClosedPort.ADDRESS, ClosedPort.ADDRESS);
+        serveOnlyData();
         assertThat(run("cluster", "wait", "--timeout", "1m").code()).isZero();
         n2.on("GET /v1/ring", 503, Map.of(), "{\"type\":\"x/starting\",\"detail\":\"no ring yet\"}");
         InProcessCli.Result result = run("cluster", "wait", "--timeout", "100ms");
