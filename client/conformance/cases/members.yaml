@@ -164,6 +164,7 @@
     - {call: get, key: k, times: 10}
     - {fault: respond, to: ^PUT, node: 3, status: 503, problem: *draining}
     - {call: put, key: k<i>, value: v, times: 5}
+    - {requests: /v1/kv/, each: {node: 3}}
 
 # A node of a restored copy lists the original's address for a member that it has never seen.
 - name: members-that-were-never-seen

@@ -339,6 +339,12 @@ export class Attempts {
       }
       return reply;
     }
+    return this.#onProblem(call, reply, requestId);
+  }
+
+  #onProblem(call: Call, reply: Reply, requestId: string): Reply | GrammeError {
+    const {status, headers, body, endpoint} = reply;
+    const node = endpoint.name;
     const problem = problemIn(body);
     if (!problem) {
       return transportError(endpoint, `the response with status ${status} has no problem document`, "unknown");
@@ -398,11 +404,14 @@ export class Attempts {
     return {deadline: now() + Math.min(this.#cluster.attemptTimeoutMs, this.remainingMs / 2), signal: this.#signal};
   }
 
-  /** Looks for another endpoint after a failure. */
-  async #failOver(failed: Endpoint, error: GrammeError): Promise<void> {
+  /** Looks for another endpoint, if that of the last attempt has failed. */
+  async #failOver(error: GrammeError): Promise<void> {
     const cluster = this.#cluster;
-    await cluster.discovery?.findAlternative(this.#tried, () => this.#nextStep());
-    cluster.reportFailover(failed, error.message);
+    const failed = this.#tried.at(-1);
+    if (failed?.isFailing && !this.#isHedged) {
+      await cluster.discovery?.findAlternative(this.#tried, () => this.#nextStep());
+      cluster.reportFailover(failed, error.message);
+    }
   }
 
   /** Pauses and returns true if the call may make another attempt after this error. */
@@ -417,10 +426,7 @@ export class Attempts {
     if (error.status === 504) {
       this.#limitMs *= 2;
     }
-    const failed = this.#tried.at(-1);
-    if (failed?.isFailing && !this.#isHedged) {
-      await this.#failOver(failed, error);
-    }
+    await this.#failOver(error);
     const fenceMs = error.outcome === "none" ? 0 : Math.ceil(this.#mayStartUntil - now());
     const pauseMs = Math.max(isOverloaded ? this.#overloadPauseMs(error) : this.#pauseMs(error), fenceMs);
     const end = Math.min(this.#deadline, isChange ? this.#startedAt + RETRY_WINDOW_MS : Infinity);

@@ -4,7 +4,7 @@ import type {Name} from "./bytes.js";
 import type {Cluster} from "./cluster.js";
 import type {Endpoint} from "./endpoints.js";
 import type {KeyedEntry, WireEntry} from "./entries.js";
-import {expected, problemError} from "./errors.js";
+import {expected, problemError, type GrammeError} from "./errors.js";
 import type {Scope} from "./keyspace.js";
 import {Observer} from "./observer.js";
 import {request, type Reply} from "./request.js";
@@ -94,18 +94,28 @@ export async function* feed<T>(scope: Scope<T>, options: FeedOptions): AsyncGene
       }
     } catch (thrown) {
       const error = expected(thrown);
-      if (reply && cluster.hooks && !signal?.aborted && !cluster.closed.aborted) {
-        new Observer(cluster.hooks, "GET", call.target).fail(reply.endpoint.name, error);
+      if (reply && !signal?.aborted) {
+        reportBreak(cluster, call.target, reply, error);
       }
-      const isRotated = error.status === 401 && cluster.token() !== token;
       // Until a node has accepted the feed, a failure may be a wrong address, which no retry mends.
-      if (!endpoint || cluster.endpoints.isSwitched || !(error.retryable || isRotated || (error.status ?? 0) >= 500)) {
+      if (!endpoint || !isTemporary(cluster, error, token)) {
         throw withoutEffect(error);
       }
       options.onRetry?.(withoutEffect(error));
       await cluster.sleep(pauseAfter(error, ++failures), signal);
     }
   }
+}
+
+function reportBreak({hooks, closed}: Cluster, target: string, {endpoint}: Reply, error: GrammeError): void {
+  if (hooks && !closed.aborted) {
+    new Observer(hooks, "GET", target).fail(endpoint.name, error);
+  }
+}
+
+function isTemporary(cluster: Cluster, error: GrammeError, usedToken: string | undefined): boolean {
+  const isRotated = error.status === 401 && cluster.token() !== usedToken;
+  return !cluster.endpoints.isSwitched && (error.retryable || isRotated || (error.status ?? 0) >= 500);
 }
 
 function withoutEffect<E extends object>(error: E): E {

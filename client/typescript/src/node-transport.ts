@@ -70,18 +70,22 @@ export function nodeTransport(tls: TlsOptions | undefined): Transport {
       request.end(body);
       return exchange;
     },
-    async resolve(name) {
-      const found = await process.getBuiltinModule("node:dns").promises.lookup(name, {all: true});
-      return found.map(({address}) => address);
-    },
-    ownAddresses() {
-      const interfaces = Object.values(process.getBuiltinModule("node:os").networkInterfaces());
-      return interfaces.flatMap((addresses = []) => addresses.map(({address}) => address));
-    },
+    resolve,
+    ownAddresses,
     close() {
       [...callAgents, probes.plain, probes.secure].forEach((agent) => agent.destroy());
     },
   };
+}
+
+async function resolve(name: string): Promise<string[]> {
+  const found = await process.getBuiltinModule("node:dns").promises.lookup(name, {all: true});
+  return found.map(({address}) => address);
+}
+
+function ownAddresses(): string[] {
+  const interfaces = Object.values(process.getBuiltinModule("node:os").networkInterfaces());
+  return interfaces.flatMap((addresses = []) => addresses.map(({address}) => address));
 }
 
 function exchangeOf(request: ClientRequest, agent: Agent, isStream: boolean): Exchange {
