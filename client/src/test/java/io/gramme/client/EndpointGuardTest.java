@@ -118,6 +118,7 @@ class EndpointGuardTest {
         cluster.script = sent -> sent.node().getPort() == 80 ? ScriptedResult.refused() : script.apply(sent);
         cluster.wire.run(cluster.bucket.async().get("k")).join();
         new FeedReader<>(cluster.bucket.async(), From.now(), ChangeOptions.defaults(), () -> {}).start();
+        cluster.advance(Duration.ofMillis(10));
         assertThat(cluster.lastResponse().node.getPort()).isNotEqualTo(80);
         cluster.script = script;
         for (int second = 0; second < 10; second++) {

@@ -107,7 +107,7 @@ class ConsoleTest {
     }
 
     @Test
-    void theAdminPortServesOnlyTheDataRoutesThatTheConsoleNeeds() {
+    void theAdminPortServesTheDataRoutesThatTheConsoleAndTheCliNeed() {
         assertThat(get("/v1/locate/pages/evil", Map.of()).status()).isEqualTo(200);
         assertThat(get("/v1/buckets", Map.of()).status()).isEqualTo(200);
         assertThat(get("/v1/count/pages", Map.of()).status()).isEqualTo(200);
@@ -115,10 +115,12 @@ class ConsoleTest {
                         .request("POST", "/v1/clear/pages", Map.of(), EMPTY_BODY)
                         .status())
                 .isEqualTo(200);
-        assertThat(get("/v1/ring", Map.of()).problemType()).isEqualTo("no-such-route");
+        assertThat(get("/v1/ring", Map.of()).status()).isEqualTo(200);
         assertThat(cluster.admin(0)
                         .request("POST", "/v1/batch", Map.of(), EMPTY_BODY)
                         .problemType())
-                .isEqualTo("no-such-route");
+                .isEqualTo("invalid-parameter");
+        assertThat(get("/v1/changes?from=never", Map.of()).problemType()).isNotEqualTo("no-such-route");
+        assertThat(get("/v1/stream", Map.of()).problemType()).isEqualTo("no-such-route");
     }
 }
