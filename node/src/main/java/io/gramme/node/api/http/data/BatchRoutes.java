@@ -1,6 +1,5 @@
 package io.gramme.node.api.http.data;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.exchange.Headers;
@@ -36,7 +35,6 @@ import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import io.vertx.core.http.HttpHeaders;
-import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -130,9 +128,8 @@ public final class BatchRoutes {
     private final class Batch {
         private final HttpExchange exchange;
         private final List<JsonNode> operations;
-        private final String responseType;
         private final BatchOperation.BatchContext batchContext;
-        private final @Nullable ObjectNode[] results;
+        private final BatchResponse response;
         private final RequestTimeline[] phases;
         private final Set<Key> keysInFlight = new HashSet<>();
 
@@ -140,7 +137,6 @@ public final class BatchRoutes {
         private final Deadline readDeadline;
 
         private final BatchMemory memory;
-        private long highestVersion;
         private int nextIndex;
         private int running;
         private boolean advancing;
@@ -150,7 +146,6 @@ public final class BatchRoutes {
         Batch(HttpExchange exchange, List<JsonNode> operations, String responseType) {
             this.exchange = exchange;
             this.operations = operations;
-            this.responseType = responseType;
             this.batchContext = new BatchOperation.BatchContext(
                     services.responses().contexts(),
                     exchange.grant(),
@@ -158,7 +153,7 @@ public final class BatchRoutes {
                     exchange.header(Headers.REPEAT),
                     exchange.copyRisk());
             this.memory = new BatchMemory(services.memory(), exchange);
-            this.results = new ObjectNode[operations.size()];
+            this.response = new BatchResponse(exchange, responseType, operations.size());
             this.phases = new RequestTimeline[operations.size()];
             this.readDeadline = Deadline.after(exchange.deadline().timeoutMillis())
                     .started(services.clock().monotonicNanos());
@@ -178,7 +173,7 @@ public final class BatchRoutes {
             }
             advancing = false;
             if (nextIndex == operations.size() && running == 0) {
-                respond();
+                response.send();
                 memory.release();
             }
         }
@@ -196,7 +191,7 @@ public final class BatchRoutes {
             }
             if (problem != null || key == null) {
                 Problem rejection = problem == null ? Problem.invalidParameter("no key") : problem;
-                results[index] = failureDocument(operation, rejection);
+                response.add(index, failureDocument(operation, rejection));
                 return true;
             }
             if (!keysInFlight.add(key)) {
@@ -287,8 +282,7 @@ public final class BatchRoutes {
         }
 
         private void complete(int index, Key key, ObjectNode result) {
-            results[index] = result;
-            highestVersion = Math.max(highestVersion, result.path("version").asLong());
+            response.add(index, result);
             recordMetrics(phases[index], key, result);
             keysInFlight.remove(key);
             running--;
@@ -440,25 +434,6 @@ public final class BatchRoutes {
                 Json.putKeyAndKind(json, key);
             }
             return json;
-        }
-
-        private void respond() {
-            exchange.suggestSince(highestVersion);
-            exchange.setHeader(HttpHeaders.CONTENT_TYPE, responseType);
-            exchange.sendParts(200, Json.writeSequence(this::writeResults));
-        }
-
-        /** Drops each result once it is written, so that the values and their text are not all held at once. */
-        private void writeResults(JsonGenerator out) throws IOException {
-            boolean isJsonLines = responseType.equals(JsonLines.TYPE);
-            out.writeRaw(isJsonLines ? "" : "{\"results\":[");
-            for (int index = 0; index < results.length; index++) {
-                out.writeRaw(isJsonLines || index == 0 ? "" : ",");
-                out.writeTree(results[index]);
-                out.writeRaw(isJsonLines ? "\n" : "");
-                results[index] = null;
-            }
-            out.writeRaw(isJsonLines ? "" : "]}");
         }
     }
 }

@@ -201,7 +201,11 @@ public final class Json {
 
     /** Serializes any number of documents. The writer puts its own separators between them. */
     public static ResponseBody writeSequence(Writer writer) {
-        ResponseBody bytes = new ResponseBody();
+        return append(new ResponseBody(), writer);
+    }
+
+    /** Like {@link #writeSequence}, at the end of an existing body, which it returns. */
+    public static ResponseBody append(ResponseBody bytes, Writer writer) {
         try (JsonGenerator out = MAPPER.createGenerator(bytes)) {
             out.setRootValueSeparator(null);
             writer.write(out);
