@@ -39,6 +39,9 @@ public final class MemoryBudget {
     /** A waiting request keeps what its connection had read, and may keep its place among the requests in flight. */
     private static final long HEAP_BYTES_PER_WAITER = 2 << 20;
 
+    /** What a node holds outside the pools, such as its metrics, buffers and recently read records. */
+    private static final long UNCOUNTED_BYTES = 64 << 20;
+
     private static final int MIN_SMALL_HOLDS = 128;
     private static final int MIN_WAITERS = 64;
     private static final int MAX_WAITERS = 256;
@@ -108,7 +111,8 @@ public final class MemoryBudget {
     public MemoryBudget(Size size, Clock clock, AdmissionMetrics metrics) {
         this.clock = clock;
         this.metrics = metrics;
-        this.ceilingBytes = size.heapBytes / 2;
+        // G1 may need twice a large array's size.
+        this.ceilingBytes = (size.heapBytes - Math.min(size.heapBytes / 4, UNCOUNTED_BYTES)) / 2;
         this.smallBytes = Math.min(SMALL_BYTES, size.limitBytes(MemoryPool.SMALL) / MIN_SMALL_HOLDS);
         this.shards = size.shards;
         this.maxWaiters = (int) Math.max(MIN_WAITERS, Math.min(MAX_WAITERS, size.heapBytes / HEAP_BYTES_PER_WAITER));

@@ -63,7 +63,7 @@ class MemoryBudgetTest {
 
     @Test
     void aboveTheCeilingEachLaterPoolAdmitsOneRequestAndPeersKeepTheirRoom() {
-        assertThat(memory.hold(MemoryPool.READS).tryAdd(HEAP / 2)).isTrue();
+        assertThat(memory.hold(MemoryPool.READS).tryAdd(HEAP / 8 * 3)).isTrue();
 
         assertThat(memory.hold(MemoryPool.UPLOADS).tryAdd(LIMIT / 4)).isFalse();
         assertThat(memory.hold(MemoryPool.RECORDS).tryAdd(LIMIT / 4)).isTrue();
