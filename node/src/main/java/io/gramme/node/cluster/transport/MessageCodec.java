@@ -14,7 +14,7 @@ public interface MessageCodec {
      */
     int encodeToBuffer(Message message);
 
-    /** The buffer with the last result of {@link #encodeToBuffer}. */
+    /** Returns the buffer with the last result of {@link #encodeToBuffer}. Call it at most once for each result. */
     byte[] buffer();
 
     /** Encodes a message that is known to fit into a new array. */

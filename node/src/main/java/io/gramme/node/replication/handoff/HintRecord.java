@@ -5,6 +5,8 @@ import io.gramme.node.store.causality.ByteSource;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.causality.ValueBytes;
+import java.util.Arrays;
 
 /**
  * A stored hint: its delivery state, then the record in {@link RecordCodec}'s stored form, including the actor marker.
@@ -15,17 +17,18 @@ import io.gramme.node.store.causality.StoredRecord;
  * nodes = n [first (gap - 1)*]
  * </pre>
  *
- * @param stored the record's stored form; must not be modified
+ * @param stored the record's stored form, which shares the array of a decoded hint
  */
-record HintRecord(HintDeliveryState state, byte[] stored) {
+record HintRecord(HintDeliveryState state, ValueBytes stored) {
     private static final int VERSION = 1;
 
     byte[] encode() {
-        ByteSink sink = new ByteSink(HintDeliveryState.MAX_BYTES + stored.length);
-        sink.fixed8(VERSION);
+        ByteSink sink = new ByteSink(HintDeliveryState.MAX_BYTES).fixed8(VERSION);
         state.write(sink);
-        sink.slice(stored, 0, stored.length);
-        return sink.toByteArray();
+        byte[] head = sink.toByteArray();
+        byte[] payload = Arrays.copyOf(head, head.length + stored.length());
+        System.arraycopy(stored.array(), stored.offset(), payload, head.length, stored.length());
+        return payload;
     }
 
     /**
@@ -35,7 +38,7 @@ record HintRecord(HintDeliveryState state, byte[] stored) {
     static HintRecord decode(byte[] payload) throws MalformedRecordException {
         ByteSource source = readVersion(payload);
         HintDeliveryState state = HintDeliveryState.read(source);
-        return new HintRecord(state, source.slice(source.remaining()).toByteArray());
+        return new HintRecord(state, source.slice(source.remaining()));
     }
 
     /** Decodes only the delivery state, which is all that a scan needs. */

@@ -9,6 +9,7 @@ import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
@@ -274,7 +275,7 @@ public final class Hints implements HintStore {
 
     private Entry entryOf(HintDeliveryState state, StoredRecord stored) {
         Entry entry = records.entryOf(stored);
-        return new Entry(entry.header(), new HintRecord(state, entry.payload()).encode());
+        return new Entry(entry.header(), new HintRecord(state, ValueBytes.of(entry.payload())).encode());
     }
 
     private record Change(@Nullable StoredHint before, HintDeliveryState state, Entry entry) {}

@@ -95,7 +95,12 @@ public final class RecordCodec {
 
     /** Like {@link #decodeStored(byte[])} for the start of an array. */
     public static StoredRecord decodeStored(byte[] array, int length) throws MalformedRecordException {
-        ByteSource source = new ByteSource(array, 0, length);
+        return decodeStored(ValueBytes.of(array, 0, length));
+    }
+
+    /** Like {@link #decodeStored(byte[])} for a part of an array. */
+    public static StoredRecord decodeStored(ValueBytes payload) throws MalformedRecordException {
+        ByteSource source = new ByteSource(payload.array(), payload.offset(), payload.offset() + payload.length());
         ActorMarker marker = readMarker(source);
         return new StoredRecord(marker, read(source));
     }

@@ -8,6 +8,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.causality.ValueBytes;
 import java.util.Arrays;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
@@ -18,12 +19,13 @@ class HintRecordTest {
             new HintDeliveryState(NodeSet.of(300, 2, 3), NodeSet.of(0, 4095), 2, 1_767_225_600_000L);
 
     private static HintRecord hint() {
-        return new HintRecord(STATE, RecordCodec.encodeStored(new StoredRecord(new ActorMarker(7, 9), RECORD)));
+        return new HintRecord(
+                STATE, ValueBytes.of(RecordCodec.encodeStored(new StoredRecord(new ActorMarker(7, 9), RECORD))));
     }
 
     @Test
     void theDeliveryStateMatchesItsGoldenBytes() {
-        HintRecord minimal = new HintRecord(STATE, new byte[] {(byte) 0xab});
+        HintRecord minimal = new HintRecord(STATE, ValueBytes.of(new byte[] {(byte) 0xab}));
         assertThat(HexFormat.of().formatHex(minimal.encode()))
                 .isEqualTo("01" + "80d0eab6b733" + "02" + "030200a802" + "0200fe1f" + "ab");
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KryoCodec implements MessageCodec {
     private static final int INITIAL_BYTES = 4 * 1024;
-    /** A buffer that has grown beyond this size is discarded. */
+    /** A buffer that has grown beyond this size is discarded, because the memory budget does not count it. */
     private static final int MAX_RETAINED_BYTES = 1024 * 1024;
 
     private static final byte[] NO_BYTES = {};
@@ -56,9 +56,7 @@ public final class KryoCodec implements MessageCodec {
 
     @Override
     public int encodeToBuffer(Message message) {
-        if (output.getBuffer().length > MAX_RETAINED_BYTES) {
-            output = newOutput();
-        }
+        dropLargeBuffer();
         output.setPosition(0);
         try {
             Registration registration = kryo.getRegistration(message.getClass());
@@ -78,7 +76,15 @@ public final class KryoCodec implements MessageCodec {
 
     @Override
     public byte[] buffer() {
-        return output.getBuffer();
+        byte[] buffer = output.getBuffer();
+        dropLargeBuffer();
+        return buffer;
+    }
+
+    private void dropLargeBuffer() {
+        if (output.getBuffer().length > MAX_RETAINED_BYTES) {
+            output = newOutput();
+        }
     }
 
     @Override

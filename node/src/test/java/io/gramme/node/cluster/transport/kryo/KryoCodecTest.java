@@ -40,8 +40,10 @@ class KryoCodecTest {
 
         int length = codec.encodeToBuffer(new ReplicaMessage.ReadRecord(new int[0], record));
 
-        assertThat(codec.buffer().length).isLessThan(record.length + 10_000);
-        assertThat(((ReplicaMessage.ReadRecord) codec.decode(codec.buffer(), 0, length)).record())
+        byte[] buffer = codec.buffer();
+        assertThat(buffer.length).isLessThan(record.length + 10_000);
+        assertThat(codec.buffer().length).as("what the codec retains").isLessThan(10_000);
+        assertThat(((ReplicaMessage.ReadRecord) codec.decode(buffer, 0, length)).record())
                 .isEqualTo(record);
     }
 
