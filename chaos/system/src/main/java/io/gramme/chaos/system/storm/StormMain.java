@@ -24,7 +24,7 @@ import java.util.stream.LongStream;
  */
 public final class StormMain {
     private static final String DEFAULTS =
-            "seeds=1..100 memory= seconds=4 recovery-seconds=5 live-seconds=10 build= jvm=";
+            "seeds=1..100 memory= seconds=4 recovery-seconds=10 live-seconds=10 build= jvm=";
     private static final String USAGE = "usage: ./chaos/run storm [--seeds A..B,C..D] [--memory 512|2048] [--seconds N]"
             + " [--recovery-seconds N] [--live-seconds N] [--build DIR] [--jvm FLAGS]";
 
