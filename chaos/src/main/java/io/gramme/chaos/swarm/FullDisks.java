@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fills all disks with ordinary keys, and checks after healing that no disk stays full of data that is not needed:
- * partitions that have moved away, and keys that have been deleted. In half of the runs, the values compress tenfold, so that the disks
+ * partitions that have moved away, keys that have been deleted, and an index that has been dropped. In half of the runs, the values compress tenfold, so that the disks
  * are full of packed data, which expands whenever it is moved.
  */
 final class FullDisks {
@@ -132,7 +132,12 @@ final class FullDisks {
         }
         run.enterPhase("recovering from full disks");
         Randomness random = run.simulation.fork("refill");
+        IndexedDrop indexedDrop = new IndexedDrop(run);
+        if (hasIntactOwners()) {
+            indexedDrop.write();
+        }
         refill(random);
+        indexedDrop.dropAndCheck();
         if (run.plan.changesRing() && !run.plan.shape().hasRegions() && hasIntactOwners()) {
             addNode(random);
             refill(random);

@@ -116,8 +116,12 @@ final class RunContext {
     }
 
     private void tapMessages() {
-        RecordTap records =
-                new RecordTap(oracle, key -> SdkClients.owns(key) || HttpClients.owns(key) || TenantTraffic.owns(key));
+        RecordTap records = new RecordTap(
+                oracle,
+                key -> SdkClients.owns(key)
+                        || HttpClients.owns(key)
+                        || TenantTraffic.owns(key)
+                        || IndexedDrop.owns(key));
         MessageTap next = (machine, message) -> {
             tenantChecks.sample();
             eventFaults.onMessage(message);

@@ -80,7 +80,7 @@ record NodeStore(Engine engine, ClusterKeys keys) {
                 engine.trees(shard),
                 keys.versionKey(),
                 () -> engine.compact((segments, bytes) -> {}),
-                () -> engine.compactThoroughly((segments, bytes) -> {}));
+                engine::compactAfterDrop);
     }
 
     private static Compression compression(GrammeConfig config, EngineHooks hooks, EngineSettings settings) {

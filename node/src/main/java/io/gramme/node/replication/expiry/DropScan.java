@@ -123,6 +123,7 @@ public final class DropScan {
         ranges.addAll(writtenRanges);
         writtenRanges.clear();
         if (hasNewDrop || (!dropped.isEmpty() && waitedMillis >= pauseMillis)) {
+            records().storage().onBucketDropped();
             scannedDrops = dropped.size();
             waitedMillis = 0;
             for (int partition : partitions) {

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds and drops one shard's secondary indexes, in short steps under the background budget. Confined to the shard's
+ * Builds one shard's secondary indexes, in short steps under the background budget. Confined to the shard's
  * event loop.
  */
 public final class IndexBuilder {

@@ -1,13 +1,23 @@
 package io.gramme.node.store.storage;
 
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
+import java.util.LongSummaryStatistics;
 import org.jspecify.annotations.Nullable;
 
-/** Estimates how fast a disk fills, by a least-squares line through the last six hours. Thread-safe. */
+/**
+ * Estimates how fast a disk fills, by a least-squares line through the last six hours. A step, such as an enlarged
+ * volume, a drop or another program's large file, begins a new line. Thread-safe.
+ */
 public final class DiskTrend {
     private static final long SAMPLE_MILLIS = 60_000;
     private static final int MAX_SAMPLES = 360;
+    /** These samples show how much the room normally varies, for example through compaction. */
+    private static final int RECENT_SAMPLES = 30;
+    /** A step is at least this part of the volume. */
+    private static final int STEP_DIVISOR = 100;
+
     private static final double HOUR_MILLIS = 3_600_000;
 
     private final Deque<Sample> samples = new ArrayDeque<>();
@@ -28,14 +38,33 @@ public final class DiskTrend {
     }
 
     /** @param room the space below the watermark, which is negative beyond it */
-    public synchronized void onMeasured(long room, long nowMillis) {
+    public synchronized void onMeasured(long room, long volumeBytes, long nowMillis) {
         roomBytes = Math.max(0, room);
+        if (!samples.isEmpty() && isStep(room, volumeBytes / STEP_DIVISOR)) {
+            samples.clear();
+        }
         if (samples.isEmpty() || nowMillis - samples.getLast().millis >= SAMPLE_MILLIS) {
             samples.add(new Sample(nowMillis, room));
         }
         if (samples.size() > MAX_SAMPLES) {
             samples.remove();
         }
+    }
+
+    /**
+     * A rise is a step if it exceeds the older half of the recent samples, because a drop frees its space over several
+     * minutes. A fall is a step if it is larger than all recent variation, which a steady load never is.
+     */
+    private boolean isStep(long room, long marginBytes) {
+        long[] recent = samples.stream()
+                .skip(Math.max(0, samples.size() - RECENT_SAMPLES))
+                .mapToLong(Sample::roomBytes)
+                .toArray();
+        LongSummaryStatistics all = Arrays.stream(recent).summaryStatistics();
+        long earlierPeak =
+                Arrays.stream(recent, 0, (recent.length + 1) / 2).max().orElseThrow();
+        return room - earlierPeak > marginBytes
+                || (recent.length > 1 && all.getMin() - room > all.getMax() - all.getMin() + marginBytes);
     }
 
     /** Returns {@code null} before the first measurement. */

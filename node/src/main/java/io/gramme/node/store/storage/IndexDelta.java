@@ -23,6 +23,7 @@ final class IndexDelta {
     private Node root = new Node(null);
     private int entryCount;
     private long bytes;
+    private long markerBytes;
     private int structureChanges;
     private boolean frozen;
 
@@ -40,6 +41,7 @@ final class IndexDelta {
 
     void put(byte[] key, IndexEntry entry) {
         Invariants.check(!frozen, "a frozen delta was written to");
+        markerBytes += entry.removed() && entry.segment() == 0 ? IndexEntry.BYTES + key.length : 0;
         Node sibling = put(root, IndexKey.longPrefix(key, 0, key.length), key, entry);
         if (sibling != null) {
             Node newRoot = new Node(new Node[FAN_OUT]);
@@ -56,6 +58,11 @@ final class IndexDelta {
     /** The heap usage in bytes, estimated to within 10 %. */
     long bytes() {
         return bytes;
+    }
+
+    /** See {@link IndexGroup#unflushedMarkerBytes}. */
+    long markerBytes() {
+        return markerBytes;
     }
 
     /** Makes this delta immutable. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -267,12 +268,77 @@ public final class IndexGroup implements AutoCloseable {
                 : planMerge(new MergePolicy.Range(0, runs.size() - 1), removalFilter);
     }
 
+    /**
+     * Plans a merge of all runs that leaves out markers and dropped secondary indexes, or returns {@code null} if there
+     * is no run or a merge is in progress.
+     */
+    public @Nullable RunBuild planCleanup(RunBuild.RemovalFilter removalFilter, Set<Long> droppedIndexes) {
+        return !merges.isEmpty() || runs.isEmpty()
+                ? null
+                : begin(new RunBuild.Merge(
+                        runs(),
+                        removalFilter,
+                        droppedIndexes,
+                        Math.max(0, mergedBytes(runs) - termBytes(droppedIndexes))));
+    }
+
     private RunBuild planMerge(MergePolicy.Range range, RunBuild.RemovalFilter removalFilter) {
-        List<String> inputs = runs().subList(range.first(), range.last() + 1);
-        RunBuild merge = RunBuild.ofRuns(
-                store, nextName(), inputs, range.first() == 0 ? removalFilter : RunBuild.RemovalFilter.KEEP_ALL);
-        merges.add(merge);
-        return merge;
+        return begin(new RunBuild.Merge(
+                runs().subList(range.first(), range.last() + 1),
+                range.first() == 0 ? removalFilter : RunBuild.RemovalFilter.KEEP_ALL,
+                Set.of(),
+                mergedBytes(runs.subList(range.first(), range.last() + 1))));
+    }
+
+    /** The size of a merge's result if it drops nothing. The last page of each input may be almost empty. */
+    private static long mergedBytes(List<SharedRun> inputs) {
+        return inputs.get(0).run.bytes()
+                + inputs.stream()
+                        .skip(1)
+                        .mapToLong(
+                                shared -> shared.run.bytes() - shared.run.bytes() / Math.max(1, shared.run.pageCount()))
+                        .sum();
+    }
+
+    private RunBuild begin(RunBuild.Merge merge) {
+        RunBuild build = RunBuild.ofRuns(store, nextName(), merge);
+        merges.add(build);
+        return build;
+    }
+
+    /** The bytes that these secondary indexes take in the runs, to within two pages for each run and index. */
+    public long termBytes(Set<Long> indexIds) {
+        return indexIds.stream()
+                .mapToLong(id -> bytesWithin(IndexKey.ofTerm(id, new byte[0]), IndexKey.termsEnd(id)))
+                .sum();
+    }
+
+    /** Whether secondary indexes, or the markers of dropped ones, fill at least a page of a run. */
+    public boolean hasTermPages() {
+        return bytesWithin(IndexKey.ofTerm(TermIndex.DEFINITIONS, new byte[0]), IndexKey.termsEnd(-1)) > 0;
+    }
+
+    private long bytesWithin(byte[] from, byte[] to) {
+        return runs.stream()
+                .mapToLong(shared -> shared.run.bytesWithin(from, to))
+                .sum();
+    }
+
+    /**
+     * The approximate size of the <em>markers</em> in the runs: the removals of names, terms and discarded keys. They
+     * have no frames, so any merge that includes the oldest run drops them.
+     */
+    public long markerBytes() {
+        long bytes = 0;
+        for (SharedRun shared : runs) {
+            bytes += shared.markerBytes;
+        }
+        return bytes;
+    }
+
+    /** An upper bound of the size of the markers in the delta and any frozen delta. */
+    public long unflushedMarkerBytes() {
+        return delta.markerBytes() + (frozen == null ? 0 : frozen.markerBytes());
     }
 
     /**
@@ -340,7 +406,11 @@ public final class IndexGroup implements AutoCloseable {
 
     /** The total size of all runs in bytes. */
     public long runBytes() {
-        return runs.stream().mapToLong(shared -> shared.run.bytes()).sum();
+        long bytes = 0;
+        for (SharedRun shared : runs) {
+            bytes += shared.run.bytes();
+        }
+        return bytes;
     }
 
     /** The number of entries in all runs, including removals and overwritten entries. */

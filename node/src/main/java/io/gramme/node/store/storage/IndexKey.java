@@ -6,6 +6,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Set;
 
 /**
  * The binary keys of the index, big-endian: space (1 byte), partition (2), leaf (2), hash (8), bucket length (1),
@@ -121,6 +122,16 @@ public final class IndexKey {
         BIG_ENDIAN_LONG.set(bytes, 1, indexId);
         System.arraycopy(entry, 0, bytes, TERM_OFFSET, entry.length);
         return bytes;
+    }
+
+    /** The exclusive upper bound of a secondary index. No term begins with 0xff. */
+    static byte[] termsEnd(long indexId) {
+        return ofTerm(indexId, new byte[] {(byte) 0xff});
+    }
+
+    /** Whether the index key is that of an entry of one of these secondary indexes. */
+    static boolean isTermOf(Set<Long> indexIds, byte[] indexKey) {
+        return indexKey[0] == TERM_CODE && indexIds.contains((long) BIG_ENDIAN_LONG.get(indexKey, 1));
     }
 
     /** The inverse of {@link #ofName} and {@link #ofTerm}. */

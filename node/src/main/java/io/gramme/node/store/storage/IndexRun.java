@@ -16,6 +16,11 @@ public interface IndexRun extends AutoCloseable {
     /** The size of the run's files in bytes. */
     long bytes();
 
+    /** The size of the pages that hold only keys from {@code from} (inclusive) to {@code to} (exclusive). */
+    default long bytesWithin(byte[] from, byte[] to) {
+        return 0;
+    }
+
     /** The run's removal counts. Empty if the run is unreadable or its format predates these counts. */
     RunRemovals removals();
 

@@ -326,7 +326,7 @@ public final class RecordStore {
 
     /** Removes a key from a space. Returns {@code false}, and never calls back, if the store has no room. */
     public boolean remove(ChangeCause cause, KeySpace space, Key key, OnDurable onDurable) {
-        if (!(storage.reserve(WriteKind.RECLAIM, 0) instanceof Reserved reserved)) {
+        if (!(storage.reserve(WriteKind.RECLAIM, key, 0) instanceof Reserved reserved)) {
             return false;
         }
         remove(reserved.reservation(), cause, space, key, onDurable);
@@ -482,7 +482,7 @@ public final class RecordStore {
         if (storage.isDiskFull() && storage.header(KeySpace.LIVE, key) instanceof Storage.HeaderFound old) {
             needed = needed.forSizes(old.payloadBytes(), bytes);
         }
-        ReserveOutcome outcome = storage.reserve(needed, bytes);
+        ReserveOutcome outcome = storage.reserve(needed, key, bytes);
         if (outcome instanceof Refused refused) {
             if (refused.reason() == RefusalReason.TOO_LARGE) {
                 String sizes = "they need " + bytes + " bytes, and the limit is " + storage.maxRecordBytes();

@@ -4,6 +4,7 @@ import io.gramme.node.base.runtime.Invariants;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * inputs, so it shares only immutable state with the loop.
  */
 public final class RunBuild {
+    /** A build fails rather than use the last free space, which the manifest and the node's metadata need. */
+    private static final long MIN_FREE_BYTES = 128 << 10;
+
     /** The result of a step. */
     public sealed interface Progress {}
 
@@ -43,38 +47,42 @@ public final class RunBuild {
         boolean mayDrop(IndexEntry removal);
     }
 
+    /**
+     * What a merge reads and what it leaves out.
+     *
+     * @param inputs adjacent runs, oldest first
+     * @param droppedIndexes the ids of the secondary indexes whose entries are discarded
+     * @param maxBytes the size of the inputs without those entries
+     */
+    record Merge(List<String> inputs, RemovalFilter removalFilter, Set<Long> droppedIndexes, long maxBytes) {
+        static final Merge NONE = new Merge(List.of(), RemovalFilter.KEEP_ALL, Set.of(), 0);
+    }
+
     private final RunStore store;
     private final String name;
     private final @Nullable IndexDelta frozen;
-    private final List<String> inputs;
-    private final RemovalFilter removalFilter;
+    private final Merge merge;
     private final List<IndexRun> openInputs = new ArrayList<>();
     private @Nullable IndexCursor source;
     private RunStore.@Nullable Writer writer;
     private @Nullable IndexRun builtRun;
     private @Nullable Progress finalProgress;
     private long writtenEntries;
+    private long checkedBytes = -1;
 
-    private RunBuild(
-            RunStore store,
-            String name,
-            @Nullable IndexDelta frozen,
-            List<String> inputs,
-            RemovalFilter removalFilter) {
+    private RunBuild(RunStore store, String name, @Nullable IndexDelta frozen, Merge merge) {
         this.store = store;
         this.name = name;
         this.frozen = frozen;
-        this.inputs = List.copyOf(inputs);
-        this.removalFilter = removalFilter;
+        this.merge = merge;
     }
 
     static RunBuild ofDelta(RunStore store, String name, IndexDelta frozen) {
-        return new RunBuild(store, name, frozen, List.of(), RemovalFilter.KEEP_ALL);
+        return new RunBuild(store, name, frozen, Merge.NONE);
     }
 
-    /** @param inputs oldest first */
-    static RunBuild ofRuns(RunStore store, String name, List<String> inputs, RemovalFilter removalFilter) {
-        return new RunBuild(store, name, null, inputs, removalFilter);
+    static RunBuild ofRuns(RunStore store, String name, Merge merge) {
+        return new RunBuild(store, name, null, merge);
     }
 
     /**
@@ -115,7 +123,17 @@ public final class RunBuild {
 
     /** The runs that the new run replaces, oldest first; empty for a flush. */
     public List<String> inputs() {
-        return inputs;
+        return merge.inputs();
+    }
+
+    /** The ids of the secondary indexes that have no entries in the new run. */
+    public Set<Long> droppedIndexes() {
+        return merge.droppedIndexes();
+    }
+
+    /** The disk space that a merge has to reserve. */
+    public long maxBytes() {
+        return merge.maxBytes();
     }
 
     /** Entries written so far. */
@@ -174,8 +192,8 @@ public final class RunBuild {
             cursor = frozen.scan(new byte[0], null);
         } else {
             List<IndexCursor> newestFirst = new ArrayList<>();
-            for (int i = inputs.size() - 1; i >= 0; i--) {
-                IndexRun run = store.open(inputs.get(i));
+            for (int i = inputs().size() - 1; i >= 0; i--) {
+                IndexRun run = store.open(inputs().get(i));
                 openInputs.add(run);
                 maxEntries += run.entryCount();
                 newestFirst.add(run.scan(new byte[0], null));
@@ -189,10 +207,17 @@ public final class RunBuild {
 
     private void copyEntry(IndexCursor cursor) throws IOException {
         IndexEntry entry = cursor.entry();
-        if (entry.removed() && removalFilter.mayDrop(entry)) {
+        if ((entry.removed() && merge.removalFilter().mayDrop(entry))
+                || IndexKey.isTermOf(merge.droppedIndexes(), cursor.key())) {
             return;
         }
-        Invariants.checkNotNull(writer, "the run has no writer").add(cursor.key(), entry);
+        RunStore.Writer output = Invariants.checkNotNull(writer, "the run has no writer");
+        if (output.bytes() > checkedBytes && freeBytes() < MIN_FREE_BYTES) {
+            throw new IOException(
+                    "no space left for run " + name + ": less than " + MIN_FREE_BYTES + " bytes are free");
+        }
+        checkedBytes = output.bytes();
+        output.add(cursor.key(), entry);
         writtenEntries++;
     }
 

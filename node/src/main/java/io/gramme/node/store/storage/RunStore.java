@@ -20,7 +20,7 @@ public interface RunStore {
     /** Deletes any files of a run. The deletion is durable only after the directory's next fsync. */
     void delete(String name) throws IOException;
 
-    /** The free disk space in bytes. */
+    /** The free disk space in bytes, or {@link Long#MAX_VALUE} if it is unknown. */
     long freeBytes() throws IOException;
 
     /** Writes one run. Not thread-safe. */

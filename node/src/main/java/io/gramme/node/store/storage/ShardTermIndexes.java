@@ -14,14 +14,14 @@ public interface ShardTermIndexes {
     ShardTermIndexes NONE = new ShardTermIndexes() {};
 
     /**
-     * Sets the indexes that the store is to have; {@link #work} builds and drops them. Until the first call, the store
+     * Sets the indexes that the store is to have; {@link #work} builds them, and merges discard all others. Until the first call, the store
      * maintains those that it had at its last flush. Once it has an index, releases below feature level 5 cannot read
      * the store.
      */
     default void define(Set<IndexSpec> wanted) {}
 
     /**
-     * Does one step of a build or a drop, within {@link Prefetcher#read}.
+     * Does one step of a build, within {@link Prefetcher#read}.
      *
      * @param maxBytes the step's approximate size
      */

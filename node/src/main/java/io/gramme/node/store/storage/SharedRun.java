@@ -9,10 +9,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedRun {
     final IndexRun run;
+    /** See {@link IndexGroup#markerBytes}. */
+    final long markerBytes;
+
     private int referenceCount = 1;
 
     SharedRun(IndexRun run) {
         this.run = run;
+        this.markerBytes =
+                run.bytes() / Math.max(1, run.entryCount()) * run.removals().countIn(segment -> segment == 0);
     }
 
     IndexCursor scan(byte[] from, byte @Nullable [] to) {

@@ -69,6 +69,14 @@ public interface Storage {
      */
     ReserveOutcome reserve(WriteKind kind, int payloadBytes);
 
+    /**
+     * Like {@link #reserve(WriteKind, int)}, for a change of this key's live record. A removal from an indexed bucket
+     * writes far more to the index than to the log, so it may have to wait for a merge while other keys do not.
+     */
+    default ReserveOutcome reserve(WriteKind kind, Key key, int payloadBytes) {
+        return reserve(kind, payloadBytes);
+    }
+
     /** The largest payload that this node can store. */
     default int maxRecordBytes() {
         return Integer.MAX_VALUE;
@@ -158,6 +166,9 @@ public interface Storage {
 
     /** Sets the test for such garbage, which compaction then discards instead of copying it. Call it before use. */
     default void setGarbage(Predicate<Key> test) {}
+
+    /** Records that a bucket has been dropped, now or before this start, so that the log may still hold its values. */
+    default void onBucketDropped() {}
 
     /** The result of {@link #discard}. */
     enum Discard {

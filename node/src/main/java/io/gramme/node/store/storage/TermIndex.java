@@ -3,8 +3,6 @@ package io.gramme.node.store.storage;
 import io.gramme.node.store.terms.IndexSpec;
 import io.gramme.node.store.terms.Terms;
 import io.gramme.ring.Key;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -23,16 +21,21 @@ public final class TermIndex {
     private final DeadRanges deadRanges;
     private State state;
     private int fillPartition;
-    /** The next name to fill in, or the next entry to remove. After a restart, the work repeats its current range. */
+    /** The next name to fill in. After a restart, the fill repeats its current partition. */
     private byte[] position = {};
 
-    /** The codes are stored. An index is ready only after a flush, because a restart would otherwise undo its fill. */
+    /**
+     * The codes are stored. An index is ready only after a flush, because a restart would otherwise undo its fill. Its
+     * entries are discarded only after the flush of its drop, because a restart would otherwise find it ready and empty.
+     */
     public enum State {
         FILLING(0),
         FILLED(1),
         FLUSHING(1),
         READY(1),
-        DROPPING(2);
+        DROPPING(2),
+        FLUSHING_DROP(2),
+        DISCARDING(2);
 
         private final int code;
 
@@ -57,7 +60,7 @@ public final class TermIndex {
     static TermIndex open(IndexSpec spec, IndexGroup group, DeadRanges deadRanges, Header definition) {
         State state = definition.flags() == State.FILLING.code
                 ? State.FILLING
-                : definition.flags() == State.READY.code ? State.READY : State.DROPPING;
+                : definition.flags() == State.READY.code ? State.READY : State.DISCARDING;
         TermIndex index = new TermIndex(spec, group, deadRanges, state);
         index.fillPartition = (int) definition.versionHash();
         return index;
@@ -83,6 +86,10 @@ public final class TermIndex {
         return state;
     }
 
+    public boolean isDropped() {
+        return state.code == State.DROPPING.code;
+    }
+
     /** Moves on if the index is in the given state. Both states must have the same code. */
     void advance(State from, State to) {
         state = state == from ? to : state;
@@ -93,7 +100,7 @@ public final class TermIndex {
      * record's expiry.
      */
     public void replace(Key key, int partition, Terms before, Terms after) {
-        if (state == State.DROPPING) {
+        if (isDropped()) {
             return;
         }
         for (byte[] term : before.encoded()) {
@@ -140,35 +147,12 @@ public final class TermIndex {
 
     void beginDrop() {
         state = State.DROPPING;
-        position = new byte[0];
         saveDefinition();
     }
 
-    /**
-     * Removes some entries of a dropped index, and at last its definition.
-     *
-     * @return whether it has ended, which an unreadable index never does
-     */
-    boolean removeEntries(int maxEntries, Consumer<IndexDamage> onDamage) {
-        List<byte[]> entries = new ArrayList<>();
-        NameCursor.Step step = NameCursor.Step.SKIPPED;
-        NameRange remaining = new NameRange(position, new byte[] {(byte) 0xff}, false);
-        try (NameCursor cursor = new NameCursor(group, new DeadRanges(), indexKeys(remaining), 0, onDamage)) {
-            for (int i = 0; i < maxEntries && step != NameCursor.Step.END; i++) {
-                step = cursor.next();
-                if (step == NameCursor.Step.DAMAGED) {
-                    return false;
-                } else if (step == NameCursor.Step.NAME) {
-                    entries.add(cursor.name());
-                }
-            }
-            position = cursor.position();
-        }
-        entries.forEach(entry -> group.put(IndexKey.ofTerm(spec.id(), entry), REMOVED));
-        if (step == NameCursor.Step.END) {
-            group.put(definitionKey(), REMOVED);
-        }
-        return step == NameCursor.Step.END;
+    /** Removes the definition, once a merge has discarded the entries. */
+    void endDrop() {
+        group.put(definitionKey(), REMOVED);
     }
 
     /** See {@link ShardTermIndexes#scan}. */

@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -82,8 +83,9 @@ public final class TermIndexes {
     public boolean define(Set<IndexSpec> wanted) {
         int countBefore = byId.size();
         for (TermIndex index : byId.values()) {
-            if (index.state() != State.DROPPING && !wanted.contains(index.spec())) {
+            if (!index.isDropped() && !wanted.contains(index.spec())) {
                 index.beginDrop();
+                awaitsFlush = true;
             }
         }
         if (damage == null) {
@@ -95,7 +97,7 @@ public final class TermIndexes {
 
     private void onDefinitionsChanged() {
         maintainedByBucket = byId.values().stream()
-                .filter(index -> index.state() != State.DROPPING)
+                .filter(index -> !index.isDropped())
                 .collect(Collectors.groupingBy(
                         index -> ByteBuffer.wrap(index.spec().bucket())));
     }
@@ -189,16 +191,21 @@ public final class TermIndexes {
         }
     }
 
-    /** Removes some entries of a dropped index. Returns whether the index is gone. */
-    public boolean removeEntries(TermIndex index, int maxEntries) {
-        boolean ended = index.removeEntries(maxEntries, this::onDamage);
-        if (ended) {
-            byId.remove(index.spec().id());
-        }
-        return ended;
+    /** The ids of the dropped indexes whose entries a merge may discard. */
+    public Set<Long> discardable() {
+        return byId.values().stream()
+                .filter(index -> index.state() == State.DISCARDING)
+                .map(index -> index.spec().id())
+                .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Requests a flush, after which a filled index is ready and a dropped one needs no more heap. */
+    /** Forgets a dropped index whose entries a merge of all runs has discarded. */
+    public void onDiscarded(long id) {
+        Objects.requireNonNull(byId.remove(id)).endDrop();
+        awaitsFlush = true;
+    }
+
+    /** Requests a flush, after which a filled index is ready. */
     public void requestFlush() {
         awaitsFlush = true;
     }
@@ -211,10 +218,12 @@ public final class TermIndexes {
     public void onFrozen() {
         awaitsFlush = false;
         byId.values().forEach(index -> index.advance(State.FILLED, State.FLUSHING));
+        byId.values().forEach(index -> index.advance(State.DROPPING, State.FLUSHING_DROP));
     }
 
     /** Called when the manifest of that flush is durable. */
     public void onFlushed() {
         byId.values().forEach(index -> index.advance(State.FLUSHING, State.READY));
+        byId.values().forEach(index -> index.advance(State.FLUSHING_DROP, State.DISCARDING));
     }
 }

@@ -4,6 +4,7 @@ import static io.gramme.node.api.http.TenantFixture.forEachKind;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.TenantFixture.Kind;
+import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.store.storage.BucketSize;
 import io.gramme.node.store.storage.KeySpace;
@@ -12,6 +13,7 @@ import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import io.gramme.ring.plan.Edit;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +44,33 @@ class BucketDropTest {
         tenants.client(node).expectRejected(status, type, "GET /v1/items/items/c0");
         tenants.client(node).expectRejected(status, type, "GET /v1/strong/strong");
         assertThat(tenants.client(node).expect(200, "GET " + OTHER).text()).isEqualTo("kept");
+    }
+
+    @Test
+    void aCompactionErasesDroppedValuesFromSegmentsThatAreAlmostEntirelyLive() throws IOException {
+        TenantFixture tenants = new TenantFixture("eu:1", Map.of("storage.compression", "false"));
+        tenants.client(0).expect(204, "PUT " + Kind.PLAIN.path(0) + " a-secret");
+        tenants.client(0).expect(204, "PUT " + OTHER + " " + "x".repeat(100_000));
+        tenants.drop(0, Kind.PLAIN);
+        tenants.awaitRemoved(0);
+        tenants.cluster.nodes().stop(0);
+        tenants.cluster.startNodes(0);
+
+        tenants.cluster.admin(0).send("POST", "/v1/admin/compact", "");
+        tenants.cluster.run(Duration.ofSeconds(10));
+
+        SimFiles disk = tenants.cluster.nodes().disk(0);
+        for (String segment : disk.list("log")) {
+            try (Files.ReadFile file = disk.open("log/" + segment)) {
+                String content = StandardCharsets.ISO_8859_1
+                        .decode(file.load(0, (int) file.size()))
+                        .toString();
+                assertThat(content.contains("a-secret"))
+                        .as("%s holds the value", segment)
+                        .isFalse();
+            }
+        }
+        tenants.client(0).expect(200, "GET " + OTHER);
     }
 
     @Test

@@ -86,7 +86,7 @@ final class OwnedCopy implements LocalCopy {
 
     @Override
     public ReserveResult reserve(Storage.WriteKind kind, int bytes) {
-        Storage.ReserveOutcome outcome = store.records().storage().reserve(kind, bytes);
+        Storage.ReserveOutcome outcome = store.records().storage().reserve(kind, key, bytes);
         return outcome instanceof Storage.Reserved reserved
                 ? new ReserveResult(reserved.reservation(), null)
                 : new ReserveResult(null, Refusal.of(((Storage.Refused) outcome).reason()));

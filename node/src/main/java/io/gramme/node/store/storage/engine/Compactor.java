@@ -173,7 +173,8 @@ final class Compactor {
     /** What a request does besides the usual compaction. */
     enum Goal {
         RECLAIM(0),
-        REWRITE_MOSTLY_LIVE(SegmentSelector.THOROUGH_LIVE_RATIO),
+        REWRITE_MOSTLY_LIVE(0.95),
+        REMOVE_ALL_DEAD(1),
         PACK(0);
 
         private final double liveRatio;

@@ -14,6 +14,9 @@ final class DiskPressure {
     /** The bytes on disk for each logical byte of the sealed segments. */
     volatile double diskShare = 1;
 
+    /** Whether the log may hold the values of a dropped bucket. */
+    volatile boolean hasDroppedBuckets;
+
     /** The failure after which packing pauses, or {@code null}. */
     volatile @Nullable String packingFailure;
 

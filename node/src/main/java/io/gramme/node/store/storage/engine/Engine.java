@@ -16,6 +16,7 @@ import io.gramme.node.store.storage.log.SyncMode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -176,6 +177,13 @@ public final class Engine {
                 .sum();
     }
 
+    /** The size of the pages that hold only entries of a secondary index. Safe only if all loops share a thread. */
+    public long termBytes(long indexId) {
+        return recovered.groups().stream()
+                .mapToLong(group -> group.index().termBytes(Set.of(indexId)))
+                .sum();
+    }
+
     /** The Merkle trees of a shard's partitions, confined to its loop. */
     public MerkleTrees trees(int shard) {
         return shards.get(shard);
@@ -299,14 +307,24 @@ public final class Engine {
         compact(Compactor.Goal.RECLAIM, listener);
     }
 
+    /** Like {@link #compactThoroughly}, but never rewrites the whole log for the sake of a few dropped values. */
+    public void compactAfterDrop() {
+        compactAndPack(Compactor.Goal.REWRITE_MOSTLY_LIVE, (segments, bytes) -> {});
+    }
+
     /**
-     * Like {@link #compact}, and also rewrites the segments that are mostly live. It then packs all segments, if this
-     * node packs any, and updates the size metrics.
+     * Like {@link #compact}, and also rewrites the segments that are mostly live; after a drop, all that may hold a dead
+     * record. It then packs all segments, if this node packs any, and updates the size metrics.
      */
     public void compactThoroughly(CompactionListener listener) {
+        boolean erases = context.diskPressure().hasDroppedBuckets;
+        compactAndPack(erases ? Compactor.Goal.REMOVE_ALL_DEAD : Compactor.Goal.REWRITE_MOSTLY_LIVE, listener);
+    }
+
+    private void compactAndPack(Compactor.Goal goal, CompactionListener listener) {
         CompactionListener measuring = (segments, bytes) ->
                 StorageSizeCollector.start(context, shards, () -> listener.onCompacted(segments, bytes));
-        compact(Compactor.Goal.REWRITE_MOSTLY_LIVE, (segments, bytes) -> {
+        compact(goal, (segments, bytes) -> {
             if (ports.compression().obstacle() == null) {
                 compact(Compactor.Goal.PACK, measuring);
             } else {

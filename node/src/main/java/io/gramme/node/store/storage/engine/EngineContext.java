@@ -7,6 +7,7 @@ import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.log.DiskSpaceState;
 import io.gramme.node.store.storage.log.LogWriter;
+import io.gramme.node.store.storage.log.SpaceClaims;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,6 +33,7 @@ final class EngineContext {
     private final Set<String> busySnapshots = new HashSet<>();
     private final WriteAllowance writeAllowance = new WriteAllowance();
     private final DiskPressure diskPressure = new DiskPressure();
+    private final IndexSpace indexSpace = new IndexSpace();
     private boolean compactionUrgent;
     private int deletionHolds;
     private boolean halted;
@@ -50,6 +52,7 @@ final class EngineContext {
         this.merges = new MergeQueue(settings.smallMergeEntries());
         this.metrics = ports.meter().metrics().get();
         writer.onDiskSpace(ports.events()::onDiskSpace);
+        writer.leaveSpaceFor(indexSpace::claims);
         manifest.retryWhenFull(this::isOutOfSpace, this::runAfterDelay);
     }
 
@@ -132,6 +135,16 @@ final class EngineContext {
         return diskPressure;
     }
 
+    /** Any thread. */
+    IndexSpace indexSpace() {
+        return indexSpace;
+    }
+
+    /** The free space that ordinary writes require. */
+    long requiredBytes(Files.Space space) {
+        return settings.log().disk().requiredBytes(space.totalBytes(), indexSpace.claims());
+    }
+
     /** The volume's space. Its total is 0 if it is unknown. */
     Files.Space space() {
         try {
@@ -146,9 +159,20 @@ final class EngineContext {
         return DiskSpaceState.compactionFloorBytes(settings.log().disk().reserveBytes(space.totalBytes()));
     }
 
-    /** Packing may borrow half of the floor, so that it can still free a disk on which compaction has stopped. */
-    long roomForPacking(Files.Space space) {
-        return space.totalBytes() == 0 ? Long.MAX_VALUE : space.bytesForNewFiles() - floorBytes(space) / 2;
+    /**
+     * The room for a file that replaces others: a packed segment, a merged run or a group's trees. It may borrow half of
+     * the floor, so that it can still free a disk on which compaction has stopped.
+     */
+    long roomToRewrite(Files.Space space) {
+        return space.totalBytes() == 0
+                ? Long.MAX_VALUE
+                : space.bytesForNewFiles() - floorBytes(space) / 2 - unwrittenMergeBytes();
+    }
+
+    /** The space that running merges have reserved and not used yet. */
+    long unwrittenMergeBytes() {
+        SpaceClaims claims = indexSpace.claims();
+        return claims.mergingBytes() - claims.mergedBytes();
     }
 
     /** Runs the next step immediately, because it frees heap. Its bytes are charged, which delays other work. */
@@ -208,10 +232,12 @@ final class EngineContext {
         return halted;
     }
 
-    /** Makes a group's Merkle trees durable. Background executor only. */
+    /** Makes a group's Merkle trees durable, if there is room for them. Background executor only. */
     void saveTrees(int group, byte[] encoded) {
         try {
-            GroupTrees.save(ports.files(), group, encoded);
+            if (encoded.length <= roomToRewrite(space())) {
+                GroupTrees.save(ports.files(), group, encoded);
+            }
         } catch (IOException e) {
             // Without the saved trees, the next start recomputes them from the index.
             if (!isOutOfSpace()) {

@@ -2,10 +2,10 @@ package io.gramme.node.store.storage.engine;
 
 import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.RunBuild;
-import io.gramme.node.store.storage.log.DiskSpaceState;
 import io.gramme.node.store.storage.log.LogPosition;
 import io.gramme.node.store.storage.log.ShardLog;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +18,11 @@ final class GroupMaintenance {
     /** The minimum number of disk checks between such flushes, whose fsyncs compete with client deletes. */
     private static final int MIN_DISK_FULL_CHECKS = 5;
 
+    /** The growth of a delta that is reported to the log writer at once. */
+    private static final long GROWTH_STEP_BYTES = 64 << 10;
+    /** Bounds the bytes that a merge rewrites for each byte of markers that it drops. */
+    private static final int MAX_REWRITE_RATIO = 128;
+
     private final GroupStore group;
     private final ShardLog log;
     private final EngineContext context;
@@ -27,6 +32,10 @@ final class GroupMaintenance {
     private long targetPosition;
 
     private int diskFullChecks = MIN_DISK_FULL_CHECKS;
+    private long reportedDeltaBytes;
+    /** Whether removals wait for the next merge. The background executor reads it too. */
+    private volatile boolean hasWaiters;
+
     private boolean flushing;
     /** Whether recovery wrote runs that the manifest does not list yet. Only a flush may publish them. */
     private boolean spilled;
@@ -42,10 +51,13 @@ final class GroupMaintenance {
         this.installed = manifestState;
         this.spilled = !manifestState.runs().equals(group.index().runs());
         this.oldestSegment = context.segments().oldest();
+        this.reportedDeltaBytes = group.index().deltaBytes();
+        claimSpace();
     }
 
     /** Starts a flush if one is due. Called after each of the shard's commits and when a segment begins. */
     void flushIfDue() {
+        claimSpace();
         if (flushing || stopped) {
             return;
         }
@@ -53,10 +65,55 @@ final class GroupMaintenance {
         boolean hasDroppable = group.hasDroppableRemovalsBefore(oldestSegment);
         if (hasDroppable
                 || group.terms().awaitsFlush()
+                || (hasWaiters && group.index().unflushedMarkerBytes() > maxMarkerBytes() / 4)
                 || group.index().deltaBytes() >= context.settings().deltaBytes()) {
             flush();
         } else if (isOverdue) {
             advanceTo(log.committedEnd());
+        }
+    }
+
+    /** Claims the space for the group's next flush and merge. An entry takes less of it than of the heap. */
+    private void claimSpace() {
+        long deltaBytes = group.index().deltaBytes();
+        context.indexSpace()
+                .onResized(
+                        group.number,
+                        deltaBytes + group.terms().uncommittedBytes(),
+                        group.index().runBytes());
+        if (deltaBytes >= reportedDeltaBytes + GROWTH_STEP_BYTES) {
+            context.writer().onIndexGrown(deltaBytes - reportedDeltaBytes);
+            reportedDeltaBytes = deltaBytes;
+        }
+        reportedDeltaBytes = Math.min(reportedDeltaBytes, deltaBytes);
+    }
+
+    /**
+     * Whether removals that write markers must wait, because these take space until a merge drops them. If so, it
+     * starts the flush or merge that ends the wait.
+     */
+    boolean isBehindWithMarkers() {
+        long bytes = group.index().markerBytes()
+                + group.index().unflushedMarkerBytes()
+                + group.terms().uncommittedBytes();
+        boolean isBehind = !damaged && bytes > maxMarkerBytes();
+        if (isBehind) {
+            hasWaiters = true;
+            context.runOnLoop(group.number, this::startDueWork);
+        }
+        return isBehind;
+    }
+
+    /** The markers of all groups may take a quarter of the space that deletes can use. */
+    private long maxMarkerBytes() {
+        long shareBytes = context.writer().diskSpace().slackBytes() / 4 / IndexGroups.COUNT;
+        return Math.max(shareBytes, group.index().runBytes() / MAX_REWRITE_RATIO);
+    }
+
+    void startDueWork() {
+        flushIfDue();
+        if (!flushing) {
+            mergeIfDue();
         }
     }
 
@@ -68,9 +125,14 @@ final class GroupMaintenance {
     /** Called after each check that finds the disk full, which is once a second. */
     void onDiskFull() {
         diskFullChecks++;
-        if (diskFullChecks >= MIN_DISK_FULL_CHECKS && unflushedLogBytes() >= DISK_FULL_FLUSH_BYTES) {
+        long unflushedBytes = Math.max(unflushedLogBytes(), group.index().unflushedMarkerBytes());
+        if (diskFullChecks >= MIN_DISK_FULL_CHECKS && unflushedBytes >= DISK_FULL_FLUSH_BYTES) {
             diskFullChecks = 0;
             advanceTo(log.committedEnd());
+            if (!flushing && !stopped) {
+                // Discards add markers without advancing the log.
+                flush();
+            }
         } else if (!flushing) {
             mergeIfDue();
         }
@@ -135,15 +197,21 @@ final class GroupMaintenance {
             return;
         }
         RunBuild.Progress progress = build.step(context.settings().stepEntries());
+        if (progress instanceof RunBuild.DiskFailed || progress instanceof RunBuild.InputDamaged) {
+            context.indexSpace().release(build);
+        }
         if (active.flushedState() == null && !(progress instanceof RunBuild.InProgress)) {
             context.background().execute(() -> context.merges().onEnded(active.inputEntries()));
         }
         if (progress instanceof RunBuild.InProgress inProgress) {
             Runnable next = () -> step(build, active, inProgress.bytes());
-            if (active.flushedState() == null) {
-                context.runReclaimStep(inProgress.bytes() - bytesBefore, next);
-            } else {
+            context.indexSpace().onWritten(build, inProgress.bytes());
+            if (active.flushedState() != null) {
                 context.runUnthrottled(inProgress.bytes() - bytesBefore, next);
+            } else if (hasWaiters) {
+                context.background().execute(next);
+            } else {
+                context.runReclaimStep(inProgress.bytes() - bytesBefore, next);
             }
         } else if (progress instanceof RunBuild.Done) {
             context.backgroundMetrics().runBuilt(build.writtenEntries(), context.nowNanos() - active.startNanos());
@@ -171,13 +239,6 @@ final class GroupMaintenance {
         }
     }
 
-    /** A merge temporarily needs as much free space as the runs that it replaces. */
-    private boolean hasSpaceToMerge() {
-        DiskSpaceState diskSpace = log.diskSpace();
-        return !diskSpace.isFull()
-                || diskSpace.space().bytesForNewFiles() / 5 * 4 > group.index().runBytes();
-    }
-
     private void onBuilt(RunBuild build, @Nullable GroupState flushedState) {
         if (stopped) {
             return;
@@ -187,10 +248,16 @@ final class GroupMaintenance {
             installFlushed(flushedState);
             return;
         }
+        build.droppedIndexes().forEach(group.terms()::onDiscarded);
+        hasWaiters = false;
         installed = installed.withRuns(group.index().runs());
         context.manifest().publish(installed, () -> {
+            context.indexSpace().release(build);
             context.deleteRuns(group, replaced);
-            context.runOnLoop(group.number, this::mergeIfDue);
+            context.runOnLoop(group.number, () -> {
+                mergeIfDue();
+                flushIfDue();
+            });
         });
     }
 
@@ -223,11 +290,17 @@ final class GroupMaintenance {
     }
 
     private void mergeIfDue() {
-        if (spilled || damaged || stopped || !hasSpaceToMerge()) {
+        if (spilled || damaged || stopped) {
             return;
         }
         RunBuild.RemovalFilter removalFilter = removal -> !context.segments().exists(removal.segment());
-        RunBuild build = group.index().planMerge(removalFilter);
+        Set<Long> dropped = group.terms().discardable();
+        boolean needsCleanup =
+                !dropped.isEmpty() || (hasWaiters && group.index().markerBytes() > maxMarkerBytes() / 2);
+        RunBuild build = needsCleanup ? group.index().planCleanup(removalFilter, dropped) : null;
+        if (build == null) {
+            build = group.index().planMerge(removalFilter);
+        }
         if (build == null) {
             build = group.index().planMergeOfRemovals(oldestSegment, removalFilter);
         }
@@ -237,12 +310,22 @@ final class GroupMaintenance {
         }
         if (build != null) {
             RunBuild planned = build;
-            // On a full disk, even small merges take turns.
+            // If space is short, even small merges take turns.
             long entries = Math.max(
                     group.index().inputEntries(planned),
-                    isFull ? context.settings().smallMergeEntries() + 1 : 0);
-            Runnable start = () -> step(planned, new ActiveBuild(context.nowNanos(), null, entries), 0);
-            context.background().execute(() -> context.merges().submit(entries, start));
+                    isFull || needsCleanup ? context.settings().smallMergeEntries() + 1 : 0);
+            context.background().execute(() -> context.merges().submit(entries, () -> startMerge(planned, entries)));
+        }
+    }
+
+    /** Runs on the background executor. A merge without room lets the others go first. */
+    private void startMerge(RunBuild merge, long entries) {
+        ActiveBuild active = new ActiveBuild(context.nowNanos(), null, entries);
+        if (context.indexSpace().tryReserve(merge, context.roomToRewrite(context.space()))) {
+            step(merge, active, 0);
+        } else {
+            context.background().execute(() -> context.merges().onEnded(entries));
+            context.runAfterDelay(() -> context.runOnLoop(group.number, () -> retry(merge, active)));
         }
     }
 

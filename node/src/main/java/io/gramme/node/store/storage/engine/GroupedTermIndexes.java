@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupedTermIndexes implements ShardTermIndexes {
     /** The least cost of filling in a key. Reading and parsing need CPU time however small the record is. */
     private static final int MIN_KEY_BYTES = 4 << 10;
-    /** The cost of passing or removing an entry: about the bytes read and later flushed. */
+    /** The cost of passing an entry: about the bytes read and later flushed. */
     private static final int ENTRY_BYTES = 128;
 
     private static final long MIN_UNCOMMITTED_LIMIT_BYTES = 4 << 20;
@@ -56,6 +57,7 @@ final class GroupedTermIndexes implements ShardTermIndexes {
         builds.keySet().retainAll(specs.stream().map(IndexSpec::id).toList());
         if (!shard.isClosed()) {
             shard.ownedGroups().forEach(group -> group.defineIndexes(specs));
+            maintenance.forEach(GroupMaintenance::startDueWork);
         }
     }
 
@@ -122,22 +124,32 @@ final class GroupedTermIndexes implements ShardTermIndexes {
                 > Math.max(MIN_UNCOMMITTED_LIMIT_BYTES, context.settings().deltaBytes() * groups.size() / 4);
     }
 
+    /** See {@link GroupMaintenance#isBehindWithMarkers}. */
+    boolean isBehindWithMarkers(GroupStore group) {
+        return hasFullDeltas(group, 3) || maintenanceOf(group).isBehindWithMarkers();
+    }
+
+    private GroupMaintenance maintenanceOf(GroupStore group) {
+        return maintenance.get(shard.ownedGroups().indexOf(group));
+    }
+
     private boolean hasFullDeltas(GroupStore group, int count) {
         return group.index().deltaBytes() / count >= context.settings().deltaBytes()
-                && maintenance.get(shard.ownedGroups().indexOf(group)).isFlushing();
+                && maintenanceOf(group).isFlushing();
     }
 
     @Override
     public Step work(int maxBytes) {
         boolean finished = true;
         for (GroupStore group : shard.isClosed() ? List.<GroupStore>of() : shard.ownedGroups()) {
-            for (TermIndex index : group.terms().all()) {
-                if (group.terms().damage() != null
-                        || (index.state() != State.FILLING && index.state() != State.DROPPING)) {
-                    continue;
+            for (IndexSpec spec : group.terms().damage() == null ? wanted : Set.<IndexSpec>of()) {
+                if (group.terms().get(spec.id()) == null) {
+                    // An earlier drop of the same index has ended.
+                    group.defineIndexes(wanted);
                 }
-                finished = false;
-                if (!hasFullDeltas(group, 2) && (index.state() == State.DROPPING || mayFill(group))) {
+                TermIndex index = Objects.requireNonNull(group.terms().get(spec.id()));
+                finished &= index.state() != State.FILLING && !index.isDropped();
+                if (index.state() == State.FILLING && !hasFullDeltas(group, 2) && mayFill(group)) {
                     return new Step(workOn(group, index, maxBytes), false);
                 }
             }
@@ -155,13 +167,6 @@ final class GroupedTermIndexes implements ShardTermIndexes {
     private long workOn(GroupStore group, TermIndex index, int maxBytes) {
         // An abandoned attempt has added entries too, so the flush cannot depend on the result.
         try {
-            if (index.state() == State.DROPPING) {
-                if (group.terms().removeEntries(index, Math.max(1, maxBytes / ENTRY_BYTES))) {
-                    group.terms().requestFlush();
-                    group.defineIndexes(wanted);
-                }
-                return maxBytes;
-            }
             long bytes = 0;
             while (bytes < maxBytes
                     && index.state() == State.FILLING

@@ -145,7 +145,7 @@ final class Packing {
     private boolean isWorthwhile(PackedWriter writer, double maxShare) throws IOException {
         segment.packedBytesEstimate = writer.estimateBytes();
         segment.incompressible = segment.packedBytesEstimate > maxShare * segment.file.size();
-        if (segment.incompressible || segment.packedBytesEstimate > context.roomForPacking(context.space())) {
+        if (segment.incompressible || segment.packedBytesEstimate > context.roomToRewrite(context.space())) {
             abandon();
             return false;
         }
@@ -164,7 +164,7 @@ final class Packing {
         } else if (file.position() + piece.remaining() >= segment.file.size()) {
             segment.incompressible = true;
             abandon();
-        } else if (piece.remaining() > context.roomForPacking(context.space())) {
+        } else if (piece.remaining() > context.roomToRewrite(context.space())) {
             // The estimate may be wrong, so the next attempt waits for more room than this one had.
             segment.packedBytesEstimate =
                     Math.max(segment.packedBytesEstimate, 2 * (file.position() + piece.remaining()));

@@ -5,6 +5,7 @@ import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.IndexGroup;
+import io.gramme.node.store.storage.log.DiskSpaceState;
 import io.gramme.node.store.storage.log.LogDamage;
 import io.gramme.node.store.storage.log.LogPosition;
 import io.gramme.node.store.storage.log.PackedSegment;
@@ -60,6 +61,18 @@ final class Recovery {
         boolean isLogComplete = segments.isEmpty() || segments.get(segments.size() - 1) == segments.size();
         openGroups(isLogComplete);
         long end = replay(segments, clean);
+        List<GroupStore> stuckGroups = stuckGroups();
+        for (GroupStore group : stuckGroups) {
+            String reason = "the disk has no room for a merge that removes its obsolete entries";
+            ports.events().onIndexRebuild(group.number, new IndexDamage("all", IndexDamage.WHOLE_RUN, reason));
+            rebuiltGroups.add(group.number);
+        }
+        if (!stuckGroups.isEmpty()) {
+            groups.forEach(group -> group.index().close());
+            groups.clear();
+            openGroups(isLogComplete);
+            end = replay(segments, clean);
+        }
         List<GroupState> states = new ArrayList<>();
         for (GroupState state : manifest.groups()) {
             GroupState unflushed =
@@ -69,6 +82,34 @@ final class Recovery {
         manifest = new Manifest(settings.partitions().count(), states, new TreeMap<>(truncations), List.of());
         cell.write(manifest.encode());
         return new Recovered(manifest, groups, catalog, end, !clean && !segments.isEmpty());
+    }
+
+    /**
+     * Returns the groups that hold obsolete entries of secondary indexes, if the disk is too full to flush and then merge
+     * any of them. Releases up to 0.7.0 could leave it so. A rebuild needs no room, because it deletes the runs first.
+     */
+    private List<GroupStore> stuckGroups() throws IOException {
+        Files.Space space = ports.files().space();
+        long floorBytes =
+                DiskSpaceState.compactionFloorBytes(settings.log().disk().reserveBytes(space.totalBytes()));
+        long roomBytes = space.freeBytes()
+                - floorBytes
+                - groups.stream()
+                        .mapToLong(group -> group.index().unflushedMarkerBytes())
+                        .sum();
+        List<GroupStore> stuck = new ArrayList<>();
+        for (GroupStore group : groups) {
+            IndexGroup index = group.index();
+            long droppedBytes = index.termBytes(group.terms().discardable());
+            long obsoleteBytes = droppedBytes + index.markerBytes() + index.unflushedMarkerBytes();
+            if (index.hasTermPages() && obsoleteBytes > floorBytes / IndexGroups.COUNT) {
+                if (space.totalBytes() == 0 || index.runBytes() - droppedBytes <= roomBytes) {
+                    return List.of();
+                }
+                stuck.add(group);
+            }
+        }
+        return stuck;
     }
 
     private void readManifest(boolean segmentsExist) throws IOException {
@@ -103,8 +144,10 @@ final class Recovery {
     private void openGroups(boolean isLogComplete) throws IOException {
         for (GroupState state : manifest.groups()) {
             boolean neverFlushed = state.position() == LogPosition.START && !isLogComplete;
-            boolean rebuild =
-                    manifestLost || neverFlushed || manifest.groupsToRebuild().contains(state.group());
+            boolean rebuild = manifestLost
+                    || neverFlushed
+                    || rebuiltGroups.contains(state.group())
+                    || manifest.groupsToRebuild().contains(state.group());
             GroupStore group = rebuild ? emptyGroup(state.group()) : openGroup(state);
             groups.add(group);
         }

@@ -33,8 +33,6 @@ import org.jspecify.annotations.Nullable;
  * {@value #MAX_MOVE_RATIO} bytes to be moved.
  */
 final class SegmentSelector {
-    static final double THOROUGH_LIVE_RATIO = 0.95;
-
     private static final double FULL_DISK_LIVE_RATIO = 0.98;
 
     private static final int MAX_MOVE_RATIO = 16;
@@ -64,7 +62,7 @@ final class SegmentSelector {
         this.context = context;
         this.requestedLiveRatio = requestedLiveRatio;
         this.space = context.space();
-        this.headroom = new DiskHeadroom(space, context.settings().log().disk().ordinaryFreeBytes(space.totalBytes()));
+        this.headroom = new DiskHeadroom(space, context.requiredBytes(space));
         this.flushed =
                 context.segments().sealedBefore(context.manifest().current().minPosition());
     }
@@ -261,7 +259,7 @@ final class SegmentSelector {
         if (space.totalBytes() == 0) {
             return Long.MAX_VALUE;
         }
-        long usableBytes = space.freeBytes() - context.floorBytes(space);
+        long usableBytes = space.freeBytes() - context.floorBytes(space) - context.unwrittenMergeBytes();
         return (long) (usableBytes / (1 + Math.min(1, (double) indexBytes / Math.max(1, logBytes()))));
     }
 
@@ -276,7 +274,7 @@ final class SegmentSelector {
     }
 
     long roomForPacking() {
-        return context.roomForPacking(space);
+        return context.roomToRewrite(space);
     }
 
     /** Whether packing a segment would free space that compaction is not about to free. A snapshot's link keeps it. */

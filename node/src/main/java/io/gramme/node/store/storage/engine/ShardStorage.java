@@ -325,10 +325,32 @@ final class ShardStorage implements Storage, MerkleTrees {
         return new Unreadable("index run " + damage.run() + ", page " + damage.page() + ": " + damage.reason());
     }
 
+    /** Without its key, the removal of a record could concern any group. Such work runs in the background and can wait. */
     @Override
     public ReserveOutcome reserve(WriteKind kind, int payloadBytes) {
         prefetcher.checkMayWrite();
-        return reservations.reserve(kind, payloadBytes, terms);
+        boolean waits = kind == WriteKind.RECLAIM
+                && ownedGroups.stream().anyMatch(group -> !group.terms().all().isEmpty() && awaitsMerge(group));
+        return waits ? reservations.waitForCompaction() : reservations.reserve(kind, payloadBytes, terms);
+    }
+
+    @Override
+    public ReserveOutcome reserve(WriteKind kind, Key key, int payloadBytes) {
+        prefetcher.checkMayWrite();
+        boolean waits = kind != WriteKind.ORDINARY
+                && !closed
+                && group(key).terms().covers(key)
+                && isBehindWithMarkers(group(key));
+        return waits ? reservations.waitForCompaction() : reservations.reserve(kind, payloadBytes, terms);
+    }
+
+    private boolean isBehindWithMarkers(GroupStore group) {
+        return terms != null && terms.isBehindWithMarkers(group);
+    }
+
+    /** Without room for a merge, background work does not wait for one, because it may be what frees that room. */
+    private boolean awaitsMerge(GroupStore group) {
+        return log.diskSpace().hasRoomToCopy(group.index().runBytes()) && isBehindWithMarkers(group);
     }
 
     @Override
@@ -427,8 +449,15 @@ final class ShardStorage implements Storage, MerkleTrees {
     }
 
     @Override
+    public void onBucketDropped() {
+        pressure.hasDroppedBuckets = true;
+    }
+
+    @Override
     public Discard discard(KeySpace space, Key key) {
-        return group(key).discard(IndexKey.of(partitions, space, key), key, log.committedEnd());
+        return awaitsMerge(group(key))
+                ? Discard.LATER
+                : group(key).discard(IndexKey.of(partitions, space, key), key, log.committedEnd());
     }
 
     @Override

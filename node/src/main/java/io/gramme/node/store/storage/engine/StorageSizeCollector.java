@@ -52,7 +52,7 @@ final class StorageSizeCollector {
             liveBytes.add(group.liveBytes().copy());
             sizes[0] += group.index().runBytes();
             for (TermIndex index : group.terms().all()) {
-                if (index.state() != TermIndex.State.READY && index.state() != TermIndex.State.DROPPING) {
+                if (index.state() != TermIndex.State.READY && !index.isDropped()) {
                     unbuilt.add(index.spec().id());
                 }
             }
@@ -110,8 +110,8 @@ final class StorageSizeCollector {
         try {
             Files.Space space = context.ports().files().space();
             metrics.diskUsage(Kind.FREE, space.freeBytes());
-            long roomBytes = space.freeBytes() - context.settings().log().disk().ordinaryFreeBytes(space.totalBytes());
-            context.ports().usage().disk().onMeasured(roomBytes, context.nowNanos() / 1_000_000);
+            long roomBytes = space.freeBytes() - context.requiredBytes(space);
+            context.ports().usage().disk().onMeasured(roomBytes, space.totalBytes(), context.nowNanos() / 1_000_000);
         } catch (IOException e) {
             context.stopNode("the free disk space could not be determined", e);
         }

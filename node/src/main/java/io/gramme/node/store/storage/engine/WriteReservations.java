@@ -1,6 +1,7 @@
 package io.gramme.node.store.storage.engine;
 
 import io.gramme.node.base.metrics.StorageMetrics;
+import io.gramme.node.base.runtime.DiskHeadroom;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.store.storage.Storage.RefusalReason;
 import io.gramme.node.store.storage.Storage.Refused;
@@ -31,7 +32,13 @@ record WriteReservations(ShardLog log, WriteAllowance allowance, DiskPressure pr
         if (refusal == null && kind == WriteKind.ORDINARY && terms != null && terms.isBehindWithFlushes()) {
             refusal = RefusalReason.OVERLOADED;
         }
-        if (refusal != null) {
+        boolean isRemoval = kind == WriteKind.RELIEF || kind == WriteKind.RECLAIM;
+        boolean canReclaim =
+                !DiskHeadroom.explainsFailedSmallWrite(log.diskSpace().space().bytesForNewFiles());
+        if (refusal == RefusalReason.DISK_FULL && isRemoval && pressure.reclaiming && canReclaim) {
+            // Compaction and flushes have borrowed the space of deletes, and are about to return it.
+            return waitForCompaction();
+        } else if (refusal != null) {
             countRefusal(refusal);
             return new Refused(refusal);
         }
@@ -39,11 +46,15 @@ record WriteReservations(ShardLog log, WriteAllowance allowance, DiskPressure pr
                 ? !allowance.tryAcquire(payloadBytes + TYPICAL_FRAME_OVERHEAD_BYTES)
                 : log.diskSpace().yieldsToCompaction(pressure.kindOnDisk(kind, payloadBytes)) && pressure.reclaiming;
         if (waitsForCompaction) {
-            metrics.refused(StorageMetrics.RefusalReason.COMPACTION_BEHIND);
-            return new Refused(RefusalReason.OVERLOADED);
+            return waitForCompaction();
         }
         log.reserve(payloadBytes);
         return new Reserved(new ShardReservation(payloadBytes));
+    }
+
+    ReserveOutcome waitForCompaction() {
+        metrics.refused(StorageMetrics.RefusalReason.COMPACTION_BEHIND);
+        return new Refused(RefusalReason.OVERLOADED);
     }
 
     private void countRefusal(RefusalReason refusal) {

@@ -8,13 +8,16 @@ import java.util.Locale;
 /**
  * The free disk space, and the kinds of write that it allows.
  *
- * @param space the result of the last check
+ * @param space the result of the last check. The unfinished results of merges count as free, because their inputs
+ *     will be deleted
  * @param requiredBytes the free space that ordinary writes require
  * @param reserveBytes the part of that space in which only deletes and the work that reclaims their space may write
  */
-public record DiskSpaceState(Level level, Files.Space space, long requiredBytes, long reserveBytes) {
+public record DiskSpaceState(
+        Level level, Files.Space space, long requiredBytes, long reserveBytes, SpaceClaims claims) {
     /** The state before the first check. */
-    static final DiskSpaceState UNKNOWN = new DiskSpaceState(Level.AMPLE, new Files.Space(0, 0), 0, 0);
+    static final DiskSpaceState UNKNOWN =
+            new DiskSpaceState(Level.AMPLE, new Files.Space(0, 0), 0, 0, SpaceClaims.NONE);
 
     /** Hysteresis: a full disk accepts ordinary writes again once a tenth more than the limit is free. */
     private static final int HYSTERESIS_DIVISOR = 10;
@@ -35,13 +38,18 @@ public record DiskSpaceState(Level level, Files.Space space, long requiredBytes,
     }
 
     /** Computes the state from the current free space and the previous state. */
-    static DiskSpaceState of(LogSettings.DiskLimits limits, Files.Space space, DiskSpaceState previous) {
-        long limitBytes = limits.ordinaryFreeBytes(space.totalBytes());
+    static DiskSpaceState of(
+            LogSettings.DiskLimits limits, Files.Space measured, SpaceClaims claims, DiskSpaceState previous) {
+        Files.Space space = new Files.Space(
+                Math.min(measured.freeBytes(), Long.MAX_VALUE - claims.mergedBytes()) + claims.mergedBytes(),
+                measured.totalBytes(),
+                measured.outOfInodes());
+        long limitBytes = limits.requiredBytes(space.totalBytes(), claims);
         long thresholdBytes = previous.level == Level.AMPLE ? limitBytes : limitBytes + limitBytes / HYSTERESIS_DIVISOR;
         long reserveBytes = limits.reserveBytes(space.totalBytes());
         Level level = new DiskHeadroom(space, thresholdBytes).rejectsWrites() ? Level.RELIEF_ONLY : Level.AMPLE;
         boolean exhausted = space.outOfInodes() || space.freeBytes() < floorBytes(reserveBytes, 2);
-        return new DiskSpaceState(exhausted ? Level.NONE : level, space, thresholdBytes, reserveBytes);
+        return new DiskSpaceState(exhausted ? Level.NONE : level, space, thresholdBytes, reserveBytes, claims);
     }
 
     /**
@@ -57,6 +65,23 @@ public record DiskSpaceState(Level level, Files.Space space, long requiredBytes,
             case COMPACTION -> compactionFloorBytes(reserveBytes);
         };
         return level == Level.AMPLE || (!space.outOfInodes() && space.freeBytes() - bytes >= floorBytes);
+    }
+
+    /** Whether an accepted write has to wait, because flushes and running merges have claimed its space. */
+    boolean yieldsToIndex(WriteKind kind, long bytes) {
+        return !accepts(kind, bytes + claims.unflushedBytes() + claims.mergingBytes());
+    }
+
+    /** Whether a merge of runs of this size can reserve its space, at the latest when the running ones have ended. */
+    public boolean hasRoomToCopy(long bytes) {
+        return space.totalBytes() == 0 || bytes <= space.bytesForNewFiles() - compactionFloorBytes(reserveBytes) / 2;
+    }
+
+    /** The space that deletes can use without taking what the largest merge needs. It can be negative. */
+    public long slackBytes() {
+        return space.totalBytes() == 0
+                ? Long.MAX_VALUE
+                : space.freeBytes() - claims.forMerges() - floorBytes(reserveBytes, 2);
     }
 
     /** The free space that no write may use. */
@@ -97,7 +122,10 @@ public record DiskSpaceState(Level level, Files.Space space, long requiredBytes,
             return "it has no free inodes (see df -i), although " + formatSize(space.freeBytes()) + " are free";
         }
         return formatSize(space.freeBytes()) + " of " + formatSize(space.totalBytes())
-                + " are free, but new values require " + formatSize(requiredBytes) + " (storage.highWatermark)"
+                + " are free, but new values require " + formatSize(requiredBytes) + " (storage.highWatermark"
+                + (claims.unflushedBytes() + claims.forMerges() > reserveBytes
+                        ? ", and room for the index's merges)"
+                        : ")")
                 + (level == Level.NONE ? ", and deletes " + formatSize(floorBytes(reserveBytes, 2)) : "");
     }
 

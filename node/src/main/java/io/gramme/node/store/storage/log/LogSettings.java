@@ -72,9 +72,16 @@ public record LogSettings(
     public record DiskLimits(double ordinaryFreeFraction, long maxReserveBytes) {
         public static final DiskLimits DEFAULT = new DiskLimits(0.10, 256L << 20);
 
-        /** The free space that ordinary writes require. */
+        /** The part of the volume above the high watermark. */
         public long ordinaryFreeBytes(long volumeBytes) {
             return (long) (volumeBytes * ordinaryFreeFraction);
+        }
+
+        /** The free space that ordinary writes require. It exceeds the configured part if the index needs more. */
+        public long requiredBytes(long volumeBytes, SpaceClaims claims) {
+            long indexBytes =
+                    ordinaryFreeFraction == 0 || volumeBytes == 0 ? 0 : claims.unflushedBytes() + claims.forMerges();
+            return Math.max(ordinaryFreeBytes(volumeBytes), reserveBytes(volumeBytes) + indexBytes);
         }
 
         /** The free space that is kept for deletes and for the work that reclaims their space. */

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The log's single writer. It appends the shards' batches, fsyncs them and notifies the shards.
@@ -42,8 +43,9 @@ public final class LogWriter {
     private final List<Submission> waiting = new ArrayList<>();
     private final ActiveSegment active;
     private final SyncedEnd syncedEnd;
-    private DiskSpaceState diskSpace = DiskSpaceState.UNKNOWN;
+    private volatile DiskSpaceState diskSpace = DiskSpaceState.UNKNOWN;
     private Consumer<DiskSpaceState> onDiskSpace = state -> {};
+    private Supplier<SpaceClaims> claims = () -> SpaceClaims.NONE;
     private long spaceCheckBytes = SPACE_CHECK_BYTES;
     private long bytesSinceSpaceCheck;
     private boolean checkScheduled;
@@ -91,6 +93,26 @@ public final class LogWriter {
      */
     public void onDiskSpace(Consumer<DiskSpaceState> callback) {
         onDiskSpace = callback;
+    }
+
+    /** Sets the source of the space that writes must leave to the index. Set it before {@link #start}. */
+    public void leaveSpaceFor(Supplier<SpaceClaims> indexClaims) {
+        claims = indexClaims;
+    }
+
+    /** The result of the last check. Shards are notified of it only on a nearly full disk. Any thread. */
+    public DiskSpaceState diskSpace() {
+        return diskSpace;
+    }
+
+    /** Counts the growth of the index towards the next check of the free space. Any thread. */
+    public void onIndexGrown(long bytes) {
+        executor.execute(() -> {
+            bytesSinceSpaceCheck += bytes;
+            if (bytesSinceSpaceCheck >= spaceCheckBytes) {
+                runGuarded(this::checkSpace);
+            }
+        });
     }
 
     /** Creates the first segment and checks the free space. Call it on the opening thread, before any write. */
@@ -289,11 +311,13 @@ public final class LogWriter {
 
     private void checkSpace() throws IOException {
         bytesSinceSpaceCheck = 0;
+        // The claims come first, so that a flush that ends meanwhile counts twice instead of not at all.
+        SpaceClaims claimed = claims.get();
         Files.Space space = files.space();
         long reserve = settings.disk().reserveBytes(space.totalBytes());
         spaceCheckBytes = Math.max(1, Math.min(SPACE_CHECK_BYTES, reserve / 8));
         DiskSpaceState previous = diskSpace;
-        diskSpace = DiskSpaceState.of(settings.disk(), space, previous);
+        diskSpace = DiskSpaceState.of(settings.disk(), space, claimed, previous);
         if (diskSpace.level() != previous.level()) {
             metrics.diskFull(diskSpace.isFull());
             onDiskSpace.accept(diskSpace);

@@ -76,9 +76,9 @@ public final class ShardLog {
         if (!diskSpace.accepts(kind, payloadBytes)) {
             return RefusalReason.DISK_FULL;
         }
-        return outstandingBytes > 0 && outstandingBytes + reservedBytes(payloadBytes) > settings.outstandingBytes()
-                ? RefusalReason.OVERLOADED
-                : null;
+        boolean isQueueFull =
+                outstandingBytes > 0 && outstandingBytes + reservedBytes(payloadBytes) > settings.outstandingBytes();
+        return isQueueFull || diskSpace.yieldsToIndex(kind, payloadBytes) ? RefusalReason.OVERLOADED : null;
     }
 
     /** Reserves capacity for a payload. The caller must use it in an append or {@link #release} it. */

@@ -41,6 +41,25 @@ final class KeyFilter {
         return new KeyFilter(bytes.slice());
     }
 
+    /**
+     * Returns a smaller filter if this one was sized for more than four times its keys, as after a merge that discards
+     * most entries. A hash selects its block in proportion to the size, so each block folds into one or two others.
+     */
+    KeyFilter shrunkTo(long keys) {
+        if (bytesFor(keys) > bits.capacity() / 4) {
+            return this;
+        }
+        KeyFilter shrunk = empty(keys);
+        for (int word = 0; word < bits.capacity(); word += Long.BYTES) {
+            long block = word / BLOCK_BYTES;
+            for (long into = block * shrunk.blocks / blocks; into * blocks < (block + 1) * shrunk.blocks; into++) {
+                int offset = (int) into * BLOCK_BYTES + word % BLOCK_BYTES;
+                shrunk.bits.putLong(offset, shrunk.bits.getLong(offset) | bits.getLong(word));
+            }
+        }
+        return shrunk;
+    }
+
     /** The bits, from position 0. */
     ByteBuffer bytes() {
         return bits.duplicate().clear();

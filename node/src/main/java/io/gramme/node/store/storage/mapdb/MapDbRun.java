@@ -67,6 +67,14 @@ final class MapDbRun implements IndexRun {
     }
 
     @Override
+    public long bytesWithin(byte[] from, byte[] to) {
+        long pagesThatBeginWithin = side.firstKeys().stream()
+                .filter(key -> IndexKey.compare(from, key.array()) <= 0 && IndexKey.compare(key.array(), to) < 0)
+                .count();
+        return Math.max(0, pagesThatBeginWithin - 1) * RunFormat.PAGE_BYTES;
+    }
+
+    @Override
     public RunRemovals removals() {
         return side.removals();
     }

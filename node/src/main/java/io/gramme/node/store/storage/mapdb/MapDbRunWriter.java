@@ -67,7 +67,12 @@ final class MapDbRunWriter implements RunStore.Writer {
         file.force();
         file.close();
         writeSideFile(new SideFile(
-                masked, volume.entryCount(), volume.checksums(), volume.firstKeys(), filter, removals.removals()));
+                masked,
+                volume.entryCount(),
+                volume.checksums(),
+                volume.firstKeys(),
+                filter.shrunkTo(volume.entryCount()),
+                removals.removals()));
         files.rename(temporaryPath(RunFormat.RUN_SUFFIX), directory + name + RunFormat.RUN_SUFFIX);
         files.rename(temporaryPath(RunFormat.SIDE_SUFFIX), directory + name + RunFormat.SIDE_SUFFIX);
         files.forceDirectory(directory.substring(0, directory.length() - 1));

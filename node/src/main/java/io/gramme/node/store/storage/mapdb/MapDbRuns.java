@@ -82,7 +82,8 @@ public final class MapDbRuns implements RunStore {
 
     @Override
     public long freeBytes() throws IOException {
-        return files.space().bytesForNewFiles();
+        Files.Space space = files.space();
+        return space.totalBytes() == 0 ? Long.MAX_VALUE : space.bytesForNewFiles();
     }
 
     private String path(String name, String suffix) {

@@ -103,14 +103,13 @@ class GoldenDirectoryTest {
                 .isInstanceOf(Storage.Found.class);
     }
 
-    /** A ready, a half-filled and a half-dropped index in runs, and a replayed tail that changes a term. */
+    /** A ready, a half-filled and a dropped index in runs, and a replayed tail that changes a term. */
     private static SimFiles directoryWithIndexes() {
         TermFixture fixture = TermFixture.withLargeDeltas();
         fixture.putItems(8, "{'a':'x','b':-1.5}");
         fixture.build(BY_A, BY_B);
         fixture.define(BY_A, BY_A_AND_B);
         GroupStore group = fixture.group(TermFixture.itemGroup());
-        group.terms().removeEntries(fixture.itemIndex(BY_B), 4);
         for (int i = 0; i < 4; i++) {
             Key key = TermFixture.item(i);
             group.terms()
@@ -142,7 +141,7 @@ class GoldenDirectoryTest {
         fixture.assertReadyAndExact(BY_A);
         assertThat(fixture.findItems(BY_A, "y")).containsExactly(TermFixture.item(0));
         assertThat(fixture.itemIndex(BY_A_AND_B).state()).isEqualTo(TermIndex.State.FILLING);
-        assertThat(fixture.itemIndex(BY_B).state()).isEqualTo(TermIndex.State.DROPPING);
+        assertThat(fixture.itemIndex(BY_B).isDropped()).isTrue();
 
         fixture.build(BY_A, BY_A_AND_B);
         fixture.assertReadyAndExact(BY_A_AND_B);

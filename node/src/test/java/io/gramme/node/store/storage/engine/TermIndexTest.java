@@ -9,6 +9,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.base.runtime.sim.Crash;
+import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.store.storage.IndexCursor;
 import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.KeySpace;
@@ -179,10 +180,12 @@ class TermIndexTest {
     void aDropRemovesEveryEntryAndRecreatingWaitsForIt() {
         fixture.putItems(50, "{'a':'old','b':'x'}");
         fixture.build(BY_A, BY_B);
+        fixture.store.setBackgroundPaused(true);
         fixture.define(BY_B);
         fixture.putItems(50, "{'a':'new','b':'x'}");
         fixture.define(BY_A, BY_B);
-        assertThat(fixture.itemIndex(BY_A).state()).isEqualTo(State.DROPPING);
+        assertThat(fixture.itemIndex(BY_A).isDropped()).isTrue();
+        fixture.store.setBackgroundPaused(false);
         fixture.finishWork();
         fixture.assertReadyAndExact(BY_A);
         fixture.assertReadyAndExact(BY_B);
@@ -190,6 +193,58 @@ class TermIndexTest {
         fixture.build();
         fixture.crash();
         assertThat(termEntryCount()).isZero();
+    }
+
+    @Test
+    void aDropWritesNoMarkerForItsEntries() {
+        fixture.putItems(500, "{'a':'x'}");
+        fixture.build(BY_A);
+        long entriesBefore = fixture.store.engine.indexEntries();
+
+        fixture.define();
+        do {
+            fixture.terms().work(16 << 10);
+            assertThat(fixture.store.engine.indexEntries()).isLessThanOrEqualTo(entriesBefore + IndexGroups.COUNT);
+        } while (fixture.store.loops.runOne());
+
+        assertThat(termEntryCount()).isZero();
+        assertThat(fixture.store.engine.indexEntries()).isLessThan(entriesBefore - 450);
+    }
+
+    @Test
+    void aCrashAtAnyStepOfADropNeverLeavesAReadyIndexWithoutItsEntries() {
+        fixture.putItems(20, "{'a':'x'}");
+        fixture.build(BY_A);
+        fixture.define();
+        do {
+            SimFiles image = fixture.store.files.crashImage(Crash.syncedOnly());
+            TermFixture restarted = new TermFixture(image, EngineFixture.settings(1));
+            if (restarted.terms().isReady(itemGroup(), BY_A.id())) {
+                assertThat(restarted.findItems(BY_A, "x")).hasSize(20);
+            }
+        } while (fixture.store.loops.runOne());
+    }
+
+    @Test
+    void aStoreWithoutRoomToFinishADropStartsAndFreesTheSpace() {
+        fixture.putItems(300, "{'b':'x','a':" + IntStream.range(0, 100).boxed().toList() + "}");
+        fixture.build(BY_A, BY_B);
+        fixture.define(BY_B);
+        while (fixture.itemIndex(BY_A).state() != State.DISCARDING) {
+            assertThat(fixture.store.loops.runOne()).isTrue();
+        }
+        SimFiles full = fixture.store.files.crash(Crash.syncedOnly());
+        full.setCapacity(full.space().totalBytes() - full.space().freeBytes());
+        long termBytes = fixture.store.engine.termBytes(BY_A.id());
+
+        fixture.open(full);
+
+        assertThat(termBytes).isPositive();
+        assertThat(full.space().freeBytes()).isGreaterThan(termBytes / 2);
+        full.setCapacity(Long.MAX_VALUE);
+        fixture.store.loops.advance(2_000);
+        fixture.build(BY_B);
+        assertThat(fixture.findItems(BY_B, "x")).hasSize(300);
     }
 
     /** Corrupts the newest frame of an item. */

@@ -12,7 +12,7 @@ class DiskSpaceStateTest {
 
     private static DiskSpaceState withFree(double mebibytes) {
         Files.Space space = new Files.Space((long) (mebibytes * MIB), 400 * MIB);
-        return DiskSpaceState.of(LogSettings.DiskLimits.DEFAULT, space, DiskSpaceState.UNKNOWN);
+        return DiskSpaceState.of(LogSettings.DiskLimits.DEFAULT, space, SpaceClaims.NONE, DiskSpaceState.UNKNOWN);
     }
 
     private static long acceptedKinds(double freeMebibytes) {

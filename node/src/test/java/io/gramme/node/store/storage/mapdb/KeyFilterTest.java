@@ -26,6 +26,24 @@ class KeyFilterTest {
         assertThat(falsePositives / (double) keys).isLessThan(0.02);
     }
 
+    @Test
+    void aShrunkFilterKeepsEveryKey() {
+        for (int keys : new int[] {1, 700, 3_001, 12_000}) {
+            KeyFilter oversized = KeyFilter.empty(50_000);
+            for (int i = 0; i < keys; i++) {
+                oversized.add(key(i));
+            }
+            KeyFilter shrunk = oversized.shrunkTo(keys);
+            int falsePositives = 0;
+            for (int i = 0; i < keys; i++) {
+                assertThat(shrunk.mayContain(key(i))).isTrue();
+                falsePositives += shrunk.mayContain(key(keys + i)) ? 1 : 0;
+            }
+            assertThat(shrunk.bytes().capacity()).isEqualTo(KeyFilter.bytesFor(keys));
+            assertThat(falsePositives).isLessThanOrEqualTo(keys / 20);
+        }
+    }
+
     /** In a group all keys share some partition bits: those must not spoil the filter. */
     @Test
     void worksForTheKeysOfOnePartition() {

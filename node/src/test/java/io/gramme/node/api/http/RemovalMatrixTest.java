@@ -1,0 +1,120 @@
+package io.gramme.node.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gramme.node.api.http.SmallVolume.Kind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Every way to remove data frees its space on a small volume. Meanwhile, the disk never fills up, another bucket's
+ * deletes succeed, and a killed node restarts.
+ */
+@Tag("full")
+class RemovalMatrixTest {
+    /** A prime, so that the sample contains every value of every dimension. */
+    private static final int SAMPLE_STEP = 23;
+
+    enum Removal {
+        DELETE,
+        CLEAR,
+        EXPIRY,
+        DROP_INDEX,
+        DROP_BUCKET,
+        MOVE_AWAY
+    }
+
+    record Cell(Removal removal, Kind kind, boolean indexed, boolean packed, boolean atWatermark, boolean killed) {
+        /** Strong keys have no indexes, and {@code gramme clear} leaves them. */
+        boolean isPossible() {
+            return (indexed || removal != Removal.DROP_INDEX)
+                    && (kind != Kind.STRONG || (!indexed && removal != Removal.CLEAR));
+        }
+    }
+
+    static List<Cell> allCells() {
+        List<Cell> cells = new ArrayList<>();
+        for (Removal removal : Removal.values()) {
+            for (Kind kind : Kind.values()) {
+                for (int bits = 0; bits < 16; bits++) {
+                    cells.add(new Cell(removal, kind, (bits & 8) > 0, (bits & 4) > 0, (bits & 2) > 0, (bits & 1) > 0));
+                }
+            }
+        }
+        return cells.stream().filter(Cell::isPossible).toList();
+    }
+
+    static Stream<Cell> sampleCells() {
+        List<Cell> cells = allCells();
+        return IntStream.range(0, cells.size())
+                .filter(i -> i % SAMPLE_STEP == 0)
+                .mapToObj(cells::get);
+    }
+
+    @ParameterizedTest
+    @MethodSource("sampleCells")
+    void theSpaceReturnsInASample(Cell cell) {
+        check(cell);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @MethodSource("allCells")
+    void theSpaceReturnsInEveryCell(Cell cell) {
+        check(cell);
+    }
+
+    private static void check(Cell cell) {
+        SmallVolume volume = new SmallVolume(cell.kind, cell.indexed, cell.packed);
+        volume.fill(cell.atWatermark ? 1 : 0.6, cell.removal == Removal.EXPIRY);
+        long usedBytes = volume.usedBytes();
+        long bucketBytes = volume.bucketBytes();
+
+        begin(volume, cell.removal);
+        if (cell.killed) {
+            volume.awaitBucketBytes(
+                    cell.removal == Removal.DELETE || cell.removal == Removal.CLEAR
+                            ? Long.MAX_VALUE
+                            : bucketBytes * 9 / 10);
+            volume.killAndRestart();
+        }
+        if (cell.removal == Removal.DELETE || cell.removal == Removal.CLEAR) {
+            volume.delete(1, concurrency(cell.removal));
+        }
+
+        volume.awaitBucketBytes(bucketBytes * (cell.removal == Removal.MOVE_AWAY ? 3 : 2) / 4);
+        volume.awaitPutAccepted();
+        // A merge copies all of a collection's index, and a former owner copies the partitions that have moved away.
+        boolean needsCopy = (cell.kind == Kind.ONE_COLLECTION && cell.indexed) || cell.removal == Removal.MOVE_AWAY;
+        assertThat(volume.peakBytes())
+                .as("the highest usage")
+                .isLessThan(
+                        needsCopy
+                                ? SmallVolume.CAPACITY_BYTES - (512 << 10)
+                                : usedBytes + SmallVolume.CAPACITY_BYTES * 8 / 100);
+    }
+
+    private static int concurrency(Removal removal) {
+        return removal == Removal.CLEAR ? 200 : 4;
+    }
+
+    private static void begin(SmallVolume volume, Removal removal) {
+        switch (removal) {
+            case DELETE, CLEAR -> volume.delete(0.5, concurrency(removal));
+            case EXPIRY -> {}
+            case DROP_INDEX -> volume.client().expect(200, "DELETE /v1/indexes/big/tags");
+            case DROP_BUCKET -> {
+                volume.client().send("PATCH /v1/buckets/big {\"state\":\"closed\"}");
+                volume.client().expect(200, "PATCH /v1/buckets/big {\"state\":\"dropped\"}");
+            }
+            case MOVE_AWAY -> volume.addNode();
+        }
+        volume.run(Duration.ZERO);
+    }
+}
