@@ -197,11 +197,9 @@ final class GroupMaintenance {
             return;
         }
         RunBuild.Progress progress = build.step(context.settings().stepEntries());
-        if (progress instanceof RunBuild.DiskFailed || progress instanceof RunBuild.InputDamaged) {
-            context.indexSpace().release(build);
-        }
-        if (active.flushedState() == null && !(progress instanceof RunBuild.InProgress)) {
-            context.background().execute(() -> context.merges().onEnded(active.inputEntries()));
+        boolean hasFailed = progress instanceof RunBuild.DiskFailed || progress instanceof RunBuild.InputDamaged;
+        if (hasFailed && active.flushedState() == null) {
+            endMerge(build, active);
         }
         if (progress instanceof RunBuild.InProgress inProgress) {
             Runnable next = () -> step(build, active, inProgress.bytes());
@@ -215,7 +213,7 @@ final class GroupMaintenance {
             }
         } else if (progress instanceof RunBuild.Done) {
             context.backgroundMetrics().runBuilt(build.writtenEntries(), context.nowNanos() - active.startNanos());
-            context.runOnLoop(group.number, () -> onBuilt(build, active.flushedState()));
+            context.runOnLoop(group.number, () -> onBuilt(build, active));
         } else if (progress instanceof RunBuild.InputDamaged inputDamaged) {
             context.runOnLoop(group.number, () -> onInputDamaged(build, inputDamaged.damage()));
         } else if (progress instanceof RunBuild.DiskFailed failure && context.wasOutOfSpace(failure.freeBytes())) {
@@ -239,7 +237,14 @@ final class GroupMaintenance {
         }
     }
 
-    private void onBuilt(RunBuild build, @Nullable GroupState flushedState) {
+    /** Frees a merge's reservation and lets the next merge start. Runs on the background executor. */
+    private void endMerge(RunBuild merge, ActiveBuild active) {
+        context.indexSpace().release(merge);
+        context.background().execute(() -> context.merges().onEnded(active.inputEntries()));
+    }
+
+    private void onBuilt(RunBuild build, ActiveBuild active) {
+        GroupState flushedState = active.flushedState();
         if (stopped) {
             return;
         }
@@ -252,7 +257,7 @@ final class GroupMaintenance {
         hasWaiters = false;
         installed = installed.withRuns(group.index().runs());
         context.manifest().publish(installed, () -> {
-            context.indexSpace().release(build);
+            endMerge(build, active);
             context.deleteRuns(group, replaced);
             context.runOnLoop(group.number, () -> {
                 mergeIfDue();
@@ -324,7 +329,7 @@ final class GroupMaintenance {
         if (context.indexSpace().tryReserve(merge, context.roomToRewrite(context.space()))) {
             step(merge, active, 0);
         } else {
-            context.background().execute(() -> context.merges().onEnded(entries));
+            endMerge(merge, active);
             context.runAfterDelay(() -> context.runOnLoop(group.number, () -> retry(merge, active)));
         }
     }
