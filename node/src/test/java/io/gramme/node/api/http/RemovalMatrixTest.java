@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -20,6 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RemovalMatrixTest {
     /** A prime, so that the sample contains every value of every dimension. */
     private static final int SAMPLE_STEP = 23;
+
+    private static final long BUCKET_BYTES = 14 << 20;
 
     enum Removal {
         DELETE,
@@ -60,19 +63,26 @@ class RemovalMatrixTest {
     @ParameterizedTest
     @MethodSource("sampleCells")
     void theSpaceReturnsInASample(Cell cell) {
-        check(cell);
+        check(cell, BUCKET_BYTES);
     }
 
     @Tag("slow")
     @ParameterizedTest
     @MethodSource("allCells")
     void theSpaceReturnsInEveryCell(Cell cell) {
-        check(cell);
+        check(cell, BUCKET_BYTES);
     }
 
-    private static void check(Cell cell) {
+    /** The cells above are faster, but their indexes are small enough for a merge to fit at any time. */
+    @ParameterizedTest
+    @EnumSource(names = {"DROP_INDEX", "CLEAR"})
+    void theSpaceReturnsIfAnIndexTakesMostOfTheVolume(Removal removal) {
+        check(new Cell(removal, Kind.PLAIN, true, false, true, false), 54 << 20);
+    }
+
+    private static void check(Cell cell, long roomBytes) {
         SmallVolume volume = new SmallVolume(cell.kind, cell.indexed, cell.packed);
-        volume.fill(cell.atWatermark ? 1 : 0.6, cell.removal == Removal.EXPIRY);
+        volume.fill(cell.atWatermark ? 1 : 0.6, roomBytes, cell.removal == Removal.EXPIRY);
         long usedBytes = volume.usedBytes();
         long bucketBytes = volume.bucketBytes();
 

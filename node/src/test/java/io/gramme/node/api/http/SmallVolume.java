@@ -24,7 +24,6 @@ import java.util.stream.IntStream;
 final class SmallVolume {
     static final long CAPACITY_BYTES = 64 << 20;
 
-    private static final long BUCKET_BYTES = 14 << 20;
     private static final int OTHER_KEYS = 200;
     private static final int TERMS_PER_KEY = 50;
     private static final Duration TTL = Duration.ofMinutes(1);
@@ -109,10 +108,14 @@ final class SmallVolume {
         return peakBytes;
     }
 
-    /** Writes until this part of the volume is used, or until the node refuses more. */
-    void fill(double fraction, boolean expires) {
+    /**
+     * Writes until this part of the volume is used, or until the node refuses more.
+     *
+     * @param roomBytes the part of that space which other files leave to the bucket
+     */
+    void fill(double fraction, long roomBytes, boolean expires) {
         long targetBytes = (long) (fraction * CAPACITY_BYTES);
-        disk().setOtherUsageBytes(Math.min(targetBytes, CAPACITY_BYTES * 9 / 10) - BUCKET_BYTES - usedBytes());
+        disk().setOtherUsageBytes(Math.min(targetBytes, CAPACITY_BYTES * 9 / 10) - roomBytes - usedBytes());
         usedWhenEmpty = usedBytes();
         for (int round = 0; round < 3; round++) {
             boolean isFull = false;
