@@ -53,7 +53,11 @@ public final class Units {
     /** Parses a size into bytes. A bare number means bytes. */
     public static long bytes(String text) {
         Matcher amount = matchAmount(text);
-        return product(amount, factor(BYTES, unit(amount)));
+        long factor = factor(BYTES, unit(amount));
+        if (factor == 1 && new BigDecimal(amount.group(1)).stripTrailingZeros().scale() > 0) {
+            throw new IllegalArgumentException("it is not a whole number of bytes; add a unit such as GiB");
+        }
+        return product(amount, factor);
     }
 
     /** Parses a rate in bytes per second: a size with an optional {@code /s}. */
