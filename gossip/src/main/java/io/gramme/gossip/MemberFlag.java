@@ -35,7 +35,9 @@ public enum MemberFlag {
     /** Has background work that makes no progress. */
     WORK_STALLED(15),
     /** The certificate that it presents to clients is not valid for its advertised host. */
-    CERTIFICATE_HOST(16);
+    CERTIFICATE_HOST(16),
+    /** Stores a bucket that would be full at the next feature level. */
+    UPGRADE_FILLS_BUCKET(17);
 
     private final int bit;
 

@@ -8,7 +8,12 @@ import io.gramme.node.store.storage.sim.TermAudit;
 import io.gramme.node.store.terms.IndexSpec;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Ring;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Compares the entries of a node's ready secondary indexes with its committed records; see {@link TermAudit}. */
 public final class TermIndexAudit {
@@ -43,5 +48,31 @@ public final class TermIndexAudit {
                         .forEach(problem -> oracle.reportProblem("on " + node.machine() + ", " + problem));
             }
         }
+    }
+
+    /**
+     * Compares the sizes that quotas count with a scan of the entries.
+     *
+     * @param indexes all indexes of the node, which must have settled
+     */
+    public void checkSizes(RunningNode node, Collection<IndexSpec> indexes) {
+        Map<ByteBuffer, Long> scanned = new TreeMap<>();
+        for (int group = 0; group < IndexGroups.COUNT; group++) {
+            RecordStore records = node.records(new Shards(node.loops().size()).of(group));
+            for (IndexSpec index : new LinkedHashSet<>(indexes)) {
+                long bytes = records == null || hasBitRot ? -1 : TermAudit.scanSize(records.storage(), group, index);
+                if (bytes < 0) {
+                    return;
+                }
+                scanned.merge(ByteBuffer.wrap(index.bucket()), bytes, Long::sum);
+            }
+        }
+        scanned.forEach((bucket, bytes) -> {
+            long counted = node.inspector().countedTermBytes(bucket.array());
+            if (counted != bytes) {
+                oracle.reportProblem(node.machine() + " counts " + counted + " bytes of index entries for "
+                        + new String(bucket.array(), StandardCharsets.UTF_8) + ", but stores " + bytes);
+            }
+        });
     }
 }

@@ -10,6 +10,7 @@ import io.gramme.node.replication.feed.FeedPage;
 import io.gramme.node.replication.feed.FeedSink;
 import io.gramme.node.store.storage.BucketSize;
 import io.gramme.node.store.storage.KeySpace;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import java.nio.charset.StandardCharsets;
@@ -142,8 +143,10 @@ final class TenantChecks {
                     .count();
             BucketSize size = node.inspector().countedSizes().getOrDefault(bucket, BucketSize.EMPTY);
             long allowanceBytes = quotaBytes * held / partitions - SAMPLING_ERROR_BYTES;
-            return size.records() > 0
-                    && (size.bytes() >= allowanceBytes || size.bytes() + size.tombstoneBytes() >= 2 * allowanceBytes);
+            long chargedBytes = ring.level().allows(FeatureLevel.INDEXES_IN_QUOTAS)
+                    ? Math.max(size.bytes() - size.bookkeepingBytes(), (size.bytes() + 1) / 2) + size.indexBytes()
+                    : size.bytes();
+            return size.records() > 0 && chargedBytes >= allowanceBytes;
         });
     }
 

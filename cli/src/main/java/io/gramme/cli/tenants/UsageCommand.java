@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
         name = "usage",
         description = {
             "Shows the keys, bytes, requests and quota of each bucket in this region, with or without settings.",
-            "Sizes are those of one uncompressed copy. Requests and refusals count since each node started. A bucket"
+            "Sizes are those of one uncompressed copy. A quota counts SIZE, less the bookkeeping of the records, and INDEXES."
+                    + " Requests and refusals count since each node started. A bucket"
                     + " is refused on a node at 100%% of that node's part of the quota."
         })
 public final class UsageCommand implements Callable<Integer> {
@@ -59,7 +60,16 @@ public final class UsageCommand implements Callable<Integer> {
 
     private static String table(JsonNode buckets) {
         TextTable table = new TextTable(
-                "BUCKET", "STATE", "KEYS", "SIZE", "TOMBSTONES", "REQUESTS", "REFUSALS", "QUOTA", "FULLEST NODE");
+                "BUCKET",
+                "STATE",
+                "KEYS",
+                "SIZE",
+                "INDEXES",
+                "TOMBSTONES",
+                "REQUESTS",
+                "REFUSALS",
+                "QUOTA",
+                "FULLEST NODE");
         for (JsonNode row : buckets) {
             boolean hasQuota = row.has("quota");
             table.row(
@@ -67,6 +77,7 @@ public final class UsageCommand implements Callable<Integer> {
                     BucketPolicies.stateOf(row),
                     row.path("keys").asLong(),
                     MoveProgress.formatSize(row.path("bytes").asLong()),
+                    MoveProgress.formatSize(row.path("indexBytes").asLong()),
                     row.path("tombstones").asLong(),
                     row.path("requests").asLong(),
                     row.path("refusals").asLong(),

@@ -4,9 +4,13 @@ import io.gramme.node.base.background.Background;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.buckets.BucketEditor;
 import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.replication.expiry.EarlyPurge;
 import io.gramme.node.replication.expiry.ExpiryEvents;
 import io.gramme.node.replication.expiry.ExpiryService;
+import io.gramme.node.replication.purge.ShardPurge;
 import io.gramme.ring.Partitions;
+import java.util.List;
+import java.util.function.Supplier;
 
 /** Creates the services that handle a shard's expired values. */
 final class ExpiryWiring {
@@ -26,6 +30,15 @@ final class ExpiryWiring {
         ExpiryService expiry = new ExpiryService(ports, partitions, shardPartitions);
         return new ShardService(
                 store -> expiry.open(store.records(), store.reclaimSpace()), (before, after) -> {}, expiry::stop);
+    }
+
+    static ShardService earlyPurge(ExpiryService.Ports ports, BucketEditor buckets, NodeShard shard, ShardPurge purge) {
+        Supplier<List<byte[]>> shortOfQuota = () -> buckets.list().stream()
+                .map(BucketEditor.Entry::bucket)
+                .filter(shard.coordinator().shard().quotas::isHalfFull)
+                .toList();
+        EarlyPurge early = new EarlyPurge(ports, shortOfQuota, purge::purgeEarly, shard.ownPartitions());
+        return new ShardService(store -> early.open(store.records().storage()), (before, after) -> {}, early::stop);
     }
 
     static ShardService events(ExpiryService.Ports ports, BucketEditor buckets, int[] shardPartitions) {

@@ -3,6 +3,7 @@ package io.gramme.node.app;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.cluster.indexes.ShardIndexes;
 import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.replication.coordinator.shard.Quotas;
 import io.gramme.node.replication.find.IndexBuilder;
 import io.gramme.node.replication.names.NameIndexBackfill;
 
@@ -18,8 +19,8 @@ final class IndexWiring {
                 backfill::stop);
     }
 
-    static ShardService builder(ShardIndexes indexes, Background budget, LoopPorts loop) {
-        IndexBuilder builder = new IndexBuilder(budget, loop.timers());
+    static ShardService builder(ShardIndexes indexes, Quotas quotas, Background budget, LoopPorts loop) {
+        IndexBuilder builder = new IndexBuilder(budget, loop.timers(), quotas::isOverdrawn);
         indexes.onChange(builder::define);
         return new ShardService(store -> builder.open(store.records().storage()), (before, after) -> {}, builder::stop);
     }

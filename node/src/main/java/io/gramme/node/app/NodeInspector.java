@@ -113,15 +113,23 @@ public final class NodeInspector {
         return sizes;
     }
 
+    /** Returns the size of a bucket's secondary indexes as the node counts it. */
+    public long countedTermBytes(byte[] bucket) {
+        return node.shards.usage().stored().termBytes(ByteBuffer.wrap(bucket));
+    }
+
     /** Returns the sizes of the buckets according to a scan, or {@code null} if some keys are unreadable. */
     public @Nullable Map<String, BucketSize> scannedSizes() {
         Map<String, BucketSize> sizes = new TreeMap<>();
         Consumer<Storage.Cursor> count = cursor -> {
             long bytes = ShardLog.putFrameBytes(cursor.key(), cursor.payloadBytes());
             boolean isTombstone = (cursor.header().flags() & Header.TOMBSTONE) != 0;
+            long indexBytes = cursor.key().fieldBytes() + (long) BucketSize.INDEX_BYTES_PER_KEY;
             sizes.merge(
                     text(ByteBuffer.wrap(cursor.key().bucket())),
-                    isTombstone ? new BucketSize(0, 0, 1, bytes) : new BucketSize(1, bytes, 0, 0),
+                    isTombstone
+                            ? new BucketSize(0, 0, 1, bytes, 0, 0)
+                            : new BucketSize(1, bytes, 0, 0, cursor.header().bookkeepingBytes(), indexBytes),
                     BucketSize::plus);
         };
         return scan(KeySpace.LIVE, count) ? sizes : null;

@@ -340,8 +340,9 @@ final class NodeShard {
                 TenantWiring.dropScan(node, shardIndex, this, budget(), partitions),
                 ExpiryWiring.emptying(expiry, partitions, shardPartitions),
                 ExpiryWiring.events(expiry, node.buckets().editor(shardIndex), shardPartitions),
+                ExpiryWiring.earlyPurge(expiry, node.buckets().editor(shardIndex), this, purge),
                 IndexWiring.nameBackfill(views, budget(), loop),
-                IndexWiring.builder(node.indexes().shard(shardIndex), budget(), loop),
+                IndexWiring.builder(node.indexes().shard(shardIndex), coordinator.shard().quotas, budget(), loop),
                 new ShardService(store -> openRebalancer(store, rebalancer), rebalancer::onView, rebalancer::stop),
                 // The coordinator follows the views itself, and serves as a replica until the process ends.
                 new ShardService(store -> openCoordinator(store, rebalancer), NO_VIEW_LISTENER, () -> {}),
@@ -447,6 +448,7 @@ final class NodeShard {
         recordStore.onMarkerInvalidated(ports.metrics().coordinator()::markerInvalidated);
         recordStore.setLiveKeyFilter(acceptsRecord);
         recordStore.setTrust(trust, partitions);
+        recordStore.measureBookkeepingIf(coordinator.shard().quotas::countsIndexes);
         recordStore.onLwwDiscarded(count -> {
             for (int i = 0; i < count; i++) {
                 ports.metrics().coordinator().concurrentVersionDropped();

@@ -130,6 +130,7 @@ final class NodeShards {
 
     private void announceConditions(Membership membership, BackgroundBudget budget) {
         budget.onStallChanged(isStalled -> membership.onCondition(Condition.WORK_STALLED, isStalled));
+        usage.watchUpgrade(fillsBucket -> membership.onCondition(Condition.UPGRADE_FILLS_BUCKET, fillsBucket));
         Runnable announce = () ->
                 membership.onCondition(Condition.FAILING_KEYS, !failingKeys().isEmpty());
         all.forEach(shard ->

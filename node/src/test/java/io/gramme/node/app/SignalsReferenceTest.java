@@ -38,6 +38,7 @@ class SignalsReferenceTest {
             api/http/BackupRouteTest backup-stalled backup-damaged
             api/http/FailingKeyRouteTest failing-key
             api/http/BucketUsageTest too-many-buckets
+            api/http/QuotaAccountingTest upgrade-fills-bucket
             cluster/buckets/FullSettingsMapTest settings-full
             api/http/OperateStrongKeysTest strong-rejoining strong-needs-recovery strong-no-majority
             api/http/RegionHealthTest region-unreachable region-lag region-filling region-leaving

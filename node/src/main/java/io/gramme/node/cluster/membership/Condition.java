@@ -37,7 +37,9 @@ public enum Condition {
     /** A purge, an index build or a feed has been blocked for ten minutes. */
     WORK_STALLED("work-stalled", MemberFlag.WORK_STALLED),
     /** The certificate presented to clients is not valid for the advertised host. */
-    CERTIFICATE_HOST("certificate-host", MemberFlag.CERTIFICATE_HOST);
+    CERTIFICATE_HOST("certificate-host", MemberFlag.CERTIFICATE_HOST),
+    /** A bucket would be full on the node once index entries count, so the feature level does not rise automatically. */
+    UPGRADE_FILLS_BUCKET("upgrade-fills-bucket", MemberFlag.UPGRADE_FILLS_BUCKET);
 
     private final String text;
     private final MemberFlag flag;

@@ -3,6 +3,8 @@ package io.gramme.node.cluster.topology;
 import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Timers;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.SupportedLevels;
 import io.gramme.node.cluster.membership.SupportedLevels.NodeLevel;
 import io.gramme.ring.Epoch;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Raises the cluster's feature level once every member supports a higher one. This happens on an operator's request, or
  * automatically after all members have been up with that support for a while. The delay leaves time to roll back a new
- * release. Confined to the control loop.
+ * release. It also waits while a member reports that the higher level would fill a bucket. Confined to the control loop.
  */
 public final class FeatureLevelService {
     /** How long all members must be up and support the higher level before it rises automatically. */
@@ -106,6 +108,7 @@ public final class FeatureLevelService {
             return;
         }
         if (!status.canRaise()
+                || wouldFillBucket(ring)
                 || !levels.all(ring).stream().allMatch(node -> node.liveness().isAliveOrSuspect())) {
             readySinceMillis = NEVER;
             return;
@@ -115,6 +118,12 @@ public final class FeatureLevelService {
         if (autoRaise && nowMillis - readySinceMillis >= AUTO_RAISE_MILLIS + staggerMillis(ring)) {
             raise(Deadline.NONE, result -> {});
         }
+    }
+
+    private boolean wouldFillBucket(Ring ring) {
+        ClusterView view = proposer.view();
+        return ring.members().all().stream()
+                .anyMatch(member -> view.peer(member.index()).conditions().contains(Condition.UPGRADE_FILLS_BUCKET));
     }
 
     /** Staggers automatic proposals in member order, so that later members act only if earlier ones did not. */

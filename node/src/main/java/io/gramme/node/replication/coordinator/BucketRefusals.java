@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 public final class BucketRefusals {
     /** The detail of {@code quota-exceeded}. */
     public static final String QUOTA_DETAIL =
-            "the bucket has reached its quota, so no change may enlarge it; delete keys, or have the quota raised. Tombstones"
-                    + " and expired documents count until they are purged (repair.purgeAfter), so a bucket without keys can be"
-                    + " full too; gramme bucket usage shows this to the cluster's administrator";
+            "the bucket has reached its quota, so no change may enlarge it; delete keys, drop an index, or have the quota"
+                    + " raised. Expired keys count for a few more minutes, or longer while a node is down; gramme bucket usage"
+                    + " shows the sizes";
 
     private BucketRefusals() {}
 

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExpirySweep {
     /** The charges to the budget for a name with its header, and for opening a scan. */
-    private static final int NAME_COST_BYTES = 128;
+    static final int NAME_COST_BYTES = 128;
 
-    private static final int SCAN_COST_BYTES = 1_024;
+    static final int SCAN_COST_BYTES = 1_024;
     private static final int NAMES_PER_SCAN = 128;
     private static final byte[] EMPTY_PREFIX = {};
 
@@ -54,7 +54,7 @@ final class ExpirySweep {
         DONE
     }
 
-    private record Range(int partition, NameRange names) {}
+    record Range(int partition, NameRange names) {}
 
     ExpirySweep(byte[] bucket, int[] partitions, ExpiryWindow window) {
         this.window = window;
@@ -107,10 +107,9 @@ final class ExpirySweep {
     }
 
     /** @param names the number of names passed, including deleted ones */
-    private record Listing(
-            List<Key> keys, int names, @Nullable Range remainder) {}
+    record Listing(List<Key> keys, int names, @Nullable Range remainder) {}
 
-    private static Listing listKeys(Storage storage, Range range) {
+    static Listing listKeys(Storage storage, Range range) {
         List<Key> keys = new ArrayList<>();
         try (NameCursor cursor = storage.names().scanAll(range.partition(), range.names())) {
             if (cursor == null) {

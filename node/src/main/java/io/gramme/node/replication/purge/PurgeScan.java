@@ -14,6 +14,7 @@ import io.gramme.node.store.storage.Storage.Cursor;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +79,7 @@ final class PurgeScan {
                 if (PurgeRules.dueAtMillis(cursor.header(), ageMillis) > nowMillis) {
                     nextDueMillis = Math.min(nextDueMillis, PurgeRules.dueAtMillis(cursor.header(), ageMillis));
                 } else {
-                    reads += tryEvaluate(cursor) * (1 + cursor.payloadBytes() / BYTES_PER_READ);
+                    reads += tryEvaluate(cursor.key(), cursor.header()) * (1 + cursor.payloadBytes() / BYTES_PER_READ);
                 }
                 examined++;
                 scanned++;
@@ -88,21 +89,28 @@ final class PurgeScan {
         return finished || isFull();
     }
 
-    private int tryEvaluate(Cursor cursor) {
-        int reads = records.storage().guard().attempt(Work.PURGE, cursor.key(), () -> evaluate(cursor), -1);
+    /** Evaluates one key instead of scanning, if its record passes a test. */
+    void evaluateIf(Key key, Predicate<KeyRecord> test) {
+        if (records.lookup(KeySpace.LIVE, key) instanceof RecordStore.Present present
+                && test.test(present.stored().record())) {
+            tryEvaluate(key, present.entry().header());
+        }
+    }
+
+    private int tryEvaluate(Key key, Header header) {
+        int reads = records.storage().guard().attempt(Work.PURGE, key, () -> evaluate(key, header), -1);
         deferred += reads < 0 ? 1 : 0;
         return Math.abs(reads);
     }
 
     /** Evaluates a record, and reads it only if its header is inconclusive. Returns the number of reads. */
-    private int evaluate(Cursor cursor) {
-        Header header = cursor.header();
+    private int evaluate(Key key, Header header) {
         boolean tombstone = (header.flags() & Header.TOMBSTONE) != 0 && (header.flags() & Header.LARGE_METADATA) == 0;
         if (tombstone) {
-            add(new PurgeItem(cursor.key(), header.versionHash(), false), header);
+            add(new PurgeItem(key, header.versionHash(), false), header);
             return 0;
         }
-        if (!(records.lookup(KeySpace.LIVE, cursor.key()) instanceof RecordStore.Present present)) {
+        if (!(records.lookup(KeySpace.LIVE, key) instanceof RecordStore.Present present)) {
             return 1;
         }
         KeyRecord record = present.stored().record();
@@ -111,11 +119,11 @@ final class PurgeScan {
             // A member may hold a renewal. It keeps the dots of the entries, so the ledger would reject it.
             deferred++;
         } else if (dueMillis <= nowMillis) {
-            add(new PurgeItem(cursor.key(), header.versionHash(), false), header);
+            add(new PurgeItem(key, header.versionHash(), false), header);
         } else if (Folding.fold(record, foldMillis) != null) {
-            add(new PurgeItem(cursor.key(), Folding.digest(record, foldMillis), true), header);
+            add(new PurgeItem(key, Folding.digest(record, foldMillis), true), header);
         } else if (PurgeRules.isTrimmable(record)) {
-            add(new PurgeItem(cursor.key(), header.versionHash(), true), header);
+            add(new PurgeItem(key, header.versionHash(), true), header);
         } else {
             // A document's recent receipts can be dropped once they expire.
             long foldDueMillis = HybridClock.millis(record.hlc()) + PatchReceipts.RETENTION_MILLIS;

@@ -11,7 +11,9 @@ import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
 import io.gramme.node.replication.purge.LeftoversPoll.Blocked;
+import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
@@ -21,8 +23,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
+import java.util.function.Predicate;
 
 /**
  * Continuously purges one shard's partitions, one at a time. Due records go through purge rounds, and then expired
@@ -47,6 +51,11 @@ public final class PurgeService {
 
     /** A purge reads a page that is rarely cached, and occupies a loop about as long as a transfer of that size. */
     private static final long ITEM_BYTES = 4_096;
+
+    /** The age of an early purge at the first owner, which outlasts a client's retries. The next owners wait longer. */
+    private static final long EARLY_AGE_MILLIS = 60_000;
+
+    private static final long EARLY_TAKEOVER_MILLIS = 15_000;
 
     private final Ports ports;
     private final PurgeSettings settings;
@@ -267,11 +276,11 @@ public final class PurgeService {
         } else if (items.isEmpty()) {
             finishScan(partitionScan);
         } else {
-            purge(partitionScan, items);
+            purge(partitionScan.partition(), items, partitionScan.absent, result -> onResult(partitionScan, result));
         }
     }
 
-    private void purge(Walk partitionScan, List<PurgeItem> items) {
+    private void purge(int partition, List<PurgeItem> items, Set<Integer> absent, Consumer<PurgeResult> onResult) {
         boolean granted = ports.background()
                 .request(
                         Task.PURGE,
@@ -279,15 +288,47 @@ public final class PurgeService {
                         () -> PurgeOperation.start(
                                 peers,
                                 ports.views().current(),
-                                new PurgeOperation.Job(
-                                        ports.views().current().selfIndex(),
-                                        partitionScan.partition(),
-                                        items,
-                                        partitionScan.absent),
-                                result -> onResult(partitionScan, result)));
+                                new PurgeOperation.Job(ports.views().current().selfIndex(), partition, items, absent),
+                                onResult));
         if (!granted) {
-            schedule(BUSY_RETRY_MILLIS, () -> purge(partitionScan, items));
+            schedule(BUSY_RETRY_MILLIS, () -> purge(partition, items, absent, onResult));
         }
+    }
+
+    /**
+     * Tries once to purge keys before the configured delay. An expired strong key only becomes a tombstone, because its
+     * owners refuse the round and have its value deleted.
+     *
+     * @param keys at most one message's worth
+     * @param isDue the further condition for each record
+     */
+    void purgeEarly(int partition, List<Key> keys, Predicate<KeyRecord> isDue, Runnable onEnd) {
+        ClusterView view = ports.views().current();
+        Ring ring = view.ring();
+        int rank = ring == null ? -1 : PurgeScope.rank(ring, partition, view.selfIndex());
+        if (ring == null || rank < 0 || stopped) {
+            onEnd.run();
+            return;
+        }
+        Set<Integer> absent = PurgeOperation.absentMembers(view, ring);
+        long ageMillis = EARLY_AGE_MILLIS + rank * EARLY_TAKEOVER_MILLIS;
+        PurgeScan scan = new PurgeScan(records, partition, wallMillis(), ageMillis, absent.isEmpty());
+        records.storage()
+                .prefetcher()
+                .forEach(keys, key -> key, Part.RECORD, key -> scan.evaluateIf(key, isDue), () -> {
+                    List<PurgeItem> items = scan.takeBatch().stream()
+                            .filter(item -> !item.trim())
+                            .toList();
+                    if (items.isEmpty()) {
+                        onEnd.run();
+                    } else {
+                        purge(partition, items, absent, result -> {
+                            unreclaimed += result.purged();
+                            ports.metrics().purged(result.purged());
+                            onEnd.run();
+                        });
+                    }
+                });
     }
 
     private void onResult(Walk partitionScan, PurgeResult result) {

@@ -7,6 +7,7 @@ import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.cluster.transport.Transport;
+import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.RecordStore;
@@ -14,8 +15,10 @@ import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
+import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,6 +121,11 @@ public final class ShardPurge {
         service = new PurgeService(servicePorts, settings.rounds(), purgeLedger, store.records(), partitions);
         service.setStrongPurgeRule(store.mayPurgeStrong());
         service.start();
+    }
+
+    /** See {@link PurgeService#purgeEarly}. The store must be open. */
+    public void purgeEarly(int partition, List<Key> keys, Predicate<KeyRecord> isDue, Runnable onEnd) {
+        Invariants.checkNotNull(service, "the store is open").purgeEarly(partition, keys, isDue, onEnd);
     }
 
     private static long rootOf(@Nullable PartitionTree tree) {

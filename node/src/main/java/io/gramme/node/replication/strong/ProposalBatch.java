@@ -164,15 +164,21 @@ final class ProposalBatch {
         return highest;
     }
 
-    /** A sum may gain a digit. */
+    /** A sum may gain a digit, and a released lock may be taken again until its tombstone is purged. */
     private boolean exceedsQuota(StrongCommand command) {
         Sibling value = value();
         List<Content> replaced = value == null ? List.of() : List.of(value.content());
         return switch (command.kind()) {
             case PUT -> quota.test(replaced, List.of(command.content()));
-            case ADD, ACQUIRE -> quota.test(replaced, replaced);
+            case ADD -> quota.test(replaced, replaced);
+            case ACQUIRE -> !wasWritten() && quota.test(replaced, replaced);
             default -> false;
         };
+    }
+
+    /** The tombstone that merely holds the receipt of a refusal has no time of a last write. */
+    private boolean wasWritten() {
+        return version != null && version.content().lastModifiedMillis() != 0;
     }
 
     private @Nullable Refusal checkRefusal(StrongCommand command) {

@@ -66,15 +66,15 @@ public final class RecordCodec {
         return sink.toByteArray();
     }
 
-    /** Appends the stored form to a sink. */
-    public static void writeStored(StoredRecord stored, ByteSink sink) {
+    /** Appends the stored form to a sink, and returns how many of its bytes are the content of values. */
+    public static int writeStored(StoredRecord stored, ByteSink sink) {
         ActorMarker marker = stored.marker();
         sink.fixed8(marker == null ? 0 : stored.isVote() ? VOTE_PREFIX : 1);
         if (marker != null && !stored.isVote()) {
             sink.fixed64(marker.actor());
             sink.varint(marker.startNumber());
         }
-        write(stored.record(), sink);
+        return write(stored.record(), sink);
     }
 
     /** @throws MalformedRecordException for anything but the canonical encoding of a record */
@@ -168,15 +168,16 @@ public final class RecordCodec {
         return bound;
     }
 
-    private static void write(KeyRecord record, ByteSink sink) {
+    private static int write(KeyRecord record, ByteSink sink) {
         sink.fixed8(VERSION);
         StrongState strong = record.strong();
         sink.fixed8(strong != null ? STRONG_MODE : record.mode() == SiblingsMode.LWW ? 1 : 0);
         ContextCodec.write(record.context(), sink);
         sink.varint(record.siblings().size());
         long previousActor = 0;
+        int contentBytes = 0;
         for (Sibling sibling : record.siblings()) {
-            writeSibling(sibling, previousActor, record.hlc(), sink);
+            contentBytes += writeSibling(sibling, previousActor, record.hlc(), sink);
             previousActor = sibling.dot().actor();
         }
         sink.varint(record.retiredRequests().size());
@@ -189,9 +190,10 @@ public final class RecordCodec {
             strong.ballot().write(sink);
             strong.receipts().write(sink.varint(strong.highestFencingToken()));
         }
+        return contentBytes;
     }
 
-    private static void writeSibling(Sibling sibling, long previousActor, long recordHlc, ByteSink sink) {
+    private static int writeSibling(Sibling sibling, long previousActor, long recordHlc, ByteSink sink) {
         RequestTag request = sibling.request();
         sink.fixed8((sibling.content().tombstone() ? TOMBSTONE : 0)
                 | (sibling.content().emptied() ? EMPTIED : 0)
@@ -211,10 +213,12 @@ public final class RecordCodec {
                 previousAliasActor = alias.actor();
             }
         }
+        int contentStart = sink.size();
         ContentCodec.write(sibling.content(), sibling.hlc(), sink);
         if (sibling.entry() != null) {
             DocumentEntryCodec.write(sibling.entry(), sink);
         }
+        return sibling.content().tombstone() ? 0 : sink.size() - contentStart;
     }
 
     private static void writeRequest(RequestTag request, ByteSink sink) {

@@ -21,6 +21,7 @@ public final class BucketCounts {
 
     private final Map<ByteBuffer, Cell> cells = new HashMap<>();
     private final Cell others = new Cell(new byte[0]);
+    private final TermIndexSizes termSizes = new TermIndexSizes();
     private Cell last = others;
 
     private static final class Cell {
@@ -36,7 +37,7 @@ public final class BucketCounts {
     public synchronized void onReplaced(byte[] indexKey, IndexLookup old, IndexEntry entry) {
         IndexEntry before = old instanceof IndexLookup.Hit hit ? hit.entry() : null;
         Cell cell = cellOf(indexKey);
-        BucketSize size = plus(plus(cell.size, before, -1), entry.removed() ? null : entry, 1);
+        BucketSize size = plus(plus(cell.size, indexKey, before, -1), indexKey, entry.removed() ? null : entry, 1);
         cell.size = size;
         if (size.records() == 0 && !isOverflowing()) {
             cells.remove(ByteBuffer.wrap(cell.name));
@@ -44,13 +45,22 @@ public final class BucketCounts {
         }
     }
 
-    private static BucketSize plus(BucketSize size, @Nullable IndexEntry entry, int sign) {
+    private static BucketSize plus(BucketSize size, byte[] indexKey, @Nullable IndexEntry entry, int sign) {
         if (entry == null) {
             return size;
         }
         long bytes = (long) sign * entry.length();
-        boolean isTombstone = (entry.header().flags() & Header.TOMBSTONE) != 0;
-        return size.plus(isTombstone ? new BucketSize(0, 0, sign, bytes) : new BucketSize(sign, bytes, 0, 0));
+        if ((entry.header().flags() & Header.TOMBSTONE) != 0) {
+            return size.plus(new BucketSize(0, 0, sign, bytes, 0, 0));
+        }
+        long bookkeepingBytes = entry.header().bookkeepingBytes();
+        long indexBytes = indexKey.length - IndexKey.PREFIX_BYTES - 1L + BucketSize.INDEX_BYTES_PER_KEY;
+        return size.plus(new BucketSize(sign, bytes, 0, 0, sign * bookkeepingBytes, sign * indexBytes));
+    }
+
+    /** The sizes of the group's secondary indexes, which are saved with these counts but are not part of them. */
+    public TermIndexSizes termSizes() {
+        return termSizes;
     }
 
     private Cell cellOf(byte[] indexKey) {
@@ -96,14 +106,19 @@ public final class BucketCounts {
         sizes.merge(OTHERS, others.size, BucketSize::plus);
     }
 
-    /** Returns the number of buckets (4 bytes), and for each its name (1-byte length) and its counts (8 bytes each). */
+    /**
+     * Returns the number of buckets (4 bytes), and for each its name (1-byte length) and its first four counts (8 bytes
+     * each). Release 0.7.0 reads only these. The other two counts of each bucket follow, and then the {@link #termSizes}.
+     */
     public synchronized byte[] encode() {
         List<Cell> all = new ArrayList<>(cells.values());
         all.removeIf(cell -> cell.size.records() == 0);
         all.add(others);
+        byte[] terms = termSizes.encode();
         ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES
+                + terms.length
                 + all.stream()
-                        .mapToInt(cell -> 1 + cell.name.length + 4 * Long.BYTES)
+                        .mapToInt(cell -> 1 + cell.name.length + 6 * Long.BYTES)
                         .sum());
         bytes.putInt(all.size());
         for (Cell cell : all) {
@@ -114,17 +129,26 @@ public final class BucketCounts {
                     .putLong(size.tombstones())
                     .putLong(size.tombstoneBytes());
         }
-        return bytes.array();
+        all.forEach(cell -> bytes.putLong(cell.size.bookkeepingBytes()).putLong(cell.size.indexBytes()));
+        return bytes.put(terms).array();
     }
 
-    /** Reads the result of {@link #encode} into empty counts. */
-    public synchronized void load(ByteBuffer bytes) {
+    /** Reads the result of {@link #encode} into empty counts. Returns {@code false} if 0.7.0 wrote it, which omits some. */
+    public synchronized boolean load(ByteBuffer bytes) {
+        List<Cell> all = new ArrayList<>();
         for (int remaining = bytes.getInt(); remaining > 0; remaining--) {
             byte[] name = new byte[bytes.get() & 0xff];
             bytes.get(name);
             Cell cell = name.length == 0 ? others : add(name);
-            cell.size =
-                    cell.size.plus(new BucketSize(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong()));
+            cell.size = cell.size.plus(
+                    new BucketSize(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong(), 0, 0));
+            all.add(cell);
         }
+        if (!bytes.hasRemaining()) {
+            return false;
+        }
+        all.forEach(cell -> cell.size = cell.size.plus(new BucketSize(0, 0, 0, 0, bytes.getLong(), bytes.getLong())));
+        termSizes.load(bytes);
+        return true;
     }
 }

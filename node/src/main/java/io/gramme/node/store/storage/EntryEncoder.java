@@ -12,6 +12,9 @@ final class EntryEncoder {
     /** Records up to this size are encoded in a reused buffer, and then copied to an array of their exact size. */
     private static final int MAX_REUSED_BUFFER_BYTES = 128 << 10;
 
+    /** What even a new record needs besides its content, and therefore does not count as bookkeeping. */
+    private static final int BASE_RECORD_BYTES = 24;
+
     private final ByteSink encoder = new ByteSink(0);
     private final SipHash treeKey;
 
@@ -19,7 +22,8 @@ final class EntryEncoder {
         this.treeKey = treeKey;
     }
 
-    Entry entryOf(StoredRecord stored) {
+    /** @param withBookkeeping whether the header may hold the {@linkplain Header#bookkeepingBytes size of the bookkeeping} */
+    Entry entryOf(StoredRecord stored, boolean withBookkeeping) {
         HeaderValues values = stored.record().headerValues(treeKey);
         int flags = (values.onlyTombstones() ? Header.TOMBSTONE : 0) | (values.lww() ? Header.LWW : 0);
         if (stored.record().context().vector().size() > Header.MAX_UNTRIMMED_ENTRIES
@@ -33,15 +37,15 @@ final class EntryEncoder {
             flags |= Header.PARTLY_DELETED | (stored.record().canBeEmptied() ? 0 : Header.EMPTIED);
         }
         flags |= stored.isVote() ? Header.VOTE : 0;
-        Header header = new Header(values.versionHash(), flags, values.hlc(), values.expiryMillis());
-        return new Entry(header, encode(stored));
-    }
-
-    private byte[] encode(StoredRecord stored) {
+        byte[] payload;
         if (RecordCodec.sizeBound(stored.record()) > MAX_REUSED_BUFFER_BYTES) {
-            return RecordCodec.encodeStored(stored);
+            payload = RecordCodec.encodeStored(stored);
+        } else {
+            int contentBytes = RecordCodec.writeStored(stored, encoder.clear());
+            payload = encoder.copy();
+            int bookkeepingBytes = withBookkeeping ? Math.max(0, payload.length - contentBytes - BASE_RECORD_BYTES) : 0;
+            flags |= Math.min(bookkeepingBytes, Header.MAX_BOOKKEEPING_BYTES) << Header.BOOKKEEPING_SHIFT;
         }
-        RecordCodec.writeStored(stored, encoder.clear());
-        return encoder.copy();
+        return new Entry(new Header(values.versionHash(), flags, values.hlc(), values.expiryMillis()), payload);
     }
 }

@@ -5,7 +5,7 @@ package io.gramme.node.store.storage;
  *
  * @param versionHash the 64-bit keyed hash of the record's causal state; equal on all replicas that hold the same
  *     versions
- * @param flags a bit set of the constants in this class
+ * @param flags a bit set of the constants in this class, and above them the {@link #bookkeepingBytes}
  * @param hlc the highest timestamp among the record's versions
  * @param expiryMillis the earliest wall-clock expiry among the live versions, or 0 for none
  */
@@ -32,6 +32,20 @@ public record Header(long versionHash, int flags, long hlc, long expiryMillis) {
 
     /** Version vectors with at most this many entries are not trimmed. */
     public static final int MAX_UNTRIMMED_ENTRIES = 200;
+
+    /** The bits of the flags that the constants above may use. */
+    static final int FLAG_BITS = 0x7f;
+
+    static final int BOOKKEEPING_SHIFT = 8;
+    static final int MAX_BOOKKEEPING_BYTES = (1 << 13) - 1;
+
+    /**
+     * The bytes of the record that stem from its history instead of its content, such as request ids and the actors of
+     * its version vector. It is 0 for large records, and for those that were stored below feature level 8.
+     */
+    public int bookkeepingBytes() {
+        return flags >>> BOOKKEEPING_SHIFT;
+    }
 
     /** Whether the record is a document of which only tombstones are left. */
     public boolean isDeletedDocument() {

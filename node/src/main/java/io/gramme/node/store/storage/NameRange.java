@@ -21,6 +21,11 @@ public record NameRange(byte[] from, byte[] to, boolean reverse) {
         return new NameRange(new byte[] {1}, new byte[] {(byte) 0xff}, false);
     }
 
+    /** The keys of all kinds of a bucket. */
+    public static NameRange ofBucket(byte[] bucket) {
+        return new NameRange(ofKeys(bucket, EMPTY).from, ofStrongKeys(bucket, EMPTY).to, false);
+    }
+
     /** The plain keys of a bucket that begin with a prefix. */
     public static NameRange ofKeys(byte[] bucket, byte[] prefix) {
         byte[] from = KeyNames.ofPlain(bucket, prefix);

@@ -19,6 +19,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Quotas on whole nodes, for every kind of key. */
 @Tag("full")
@@ -37,8 +39,8 @@ class BucketQuotaTest {
         forEachKind(kind -> {
             int refused = tenants.fill(0, kind, 0);
 
-            assertThat(tenants.usage(1, kind.bucket()).path("bytes").asInt())
-                    .isBetween(QUOTA_BYTES, QUOTA_BYTES + 4 * VALUE_BYTES);
+            assertThat(tenants.usage(1, kind.bucket()).path("used").asDouble())
+                    .isBetween(1.0, 1 + 4.0 * VALUE_BYTES / QUOTA_BYTES);
             assertOverQuota(tenants.write(1, kind, refused, 1));
             assertOverQuota(tenants.overwrite(2, kind, 0, VALUE_BYTES + 1));
             tenants.client(0).expect(404, "GET " + kind.path(refused));
@@ -191,22 +193,105 @@ class BucketQuotaTest {
     }
 
     @Test
-    void expiredValuesCountUntilTheyAreEmptiedOrPurged() {
-        TenantFixture tenants = new TenantFixture("eu:3", Map.of("repair.purgeAfter", "1m"));
-        List<Kind> kinds = List.of(Kind.values());
-        kinds.forEach(kind -> tenants.set(0, kind.bucket(), "{'quota':" + QUOTA_BYTES + ",'ttl':'2s'}"));
-        kinds.forEach(kind -> tenants.fill(0, kind, 0));
+    void aFullBucketGrantsAReleasedLockAgainButNotOneThatWasOnlyRefused() {
+        TenantFixture tenants = new TenantFixture("eu:3", Map.of());
+        SimHttpClient client = tenants.client(0);
+        Response granted = client.expect(201, "POST /v1/locks/jobs/nightly");
+        client.expect(204, "PUT /v1/kv/jobs/filler v");
+        tenants.set(0, "jobs", "{'quota':1}");
+        client.expect(
+                204,
+                "DELETE /v1/locks/jobs/nightly?token="
+                        + granted.json().path("token").asText());
 
-        tenants.cluster.run(Duration.ofSeconds(2));
+        client.expect(201, "POST /v1/locks/jobs/nightly");
 
-        for (Kind kind : kinds) {
-            assertOverQuota(tenants.write(0, kind, 100, 1));
-            tenants.client(0).expect(404, "GET " + kind.path(0));
-        }
+        tenants.set(0, "jobs", "{'quota':200}");
+        assertOverQuota(client.send("POST /v1/locks/jobs/new", "Idempotency-Key", "first"));
+        assertThat(tenants.usage(0, "jobs").path("tombstones").asInt()).isOne();
+        assertOverQuota(client.send("POST /v1/locks/jobs/new"));
+    }
+
+    @Test
+    void theCountersOfAFullBucketGainDigitsButNoNewOneIsCreated() {
+        TenantFixture tenants = new TenantFixture("eu:3", Map.of());
+        DocumentClient documents = new DocumentClient(tenants.client(0));
+        String path = Kind.DOCUMENTS.path(0);
+        documents.patch(204, path, "{'inc':{'/views':9}}");
+        tenants.set(0, "documents", "{'quota':1}");
+
+        documents.patch(204, path, "{'inc':{'/views':1}}");
+        documents.patch(204, path, "{'inc':{'/views':-1000}}");
+
+        assertOverQuota(documents.send(path, "{'inc':{'/1':1}}"));
+        assertOverQuota(documents.send(path, "{'inc':{'/views':1},'add':{'/ids':[1]}}"));
+        assertOverQuota(documents.send(Kind.DOCUMENTS.path(1), "{'inc':{'/views':1}}"));
+        assertThat(documents.read(path)).contains("-990");
+    }
+
+    @Test
+    void deletesOfAbsentKeysDoNotFillABucket() {
+        TenantFixture tenants = withQuotas("eu:3");
+
+        IntStream.range(0, 300).forEach(key -> tenants.delete(0, Kind.PLAIN, key));
+
+        assertThat(tenants.usage(0, "plain").path("tombstoneBytes").asInt()).isGreaterThan(2 * QUOTA_BYTES);
+        tenants.writeKeys(0, Kind.PLAIN, 0, 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, VALUE_BYTES})
+    void expiredKeysStopCountingWithinMinutes(int valueBytes) {
+        TenantFixture tenants = withQuotas("eu:3");
+        forEachKind(kind -> {
+            assertAccepted(tenants.write(0, kind, 999, 1));
+            tenants.set(0, kind.bucket(), "{'ttl':'5s'}");
+            int key = 0;
+            while (tenants.write(0, kind, key, valueBytes).status() == 204) {
+                key++;
+            }
+            assertOverQuota(tenants.write(0, kind, key, 1));
+        });
+        tenants.set(0, "roomy", "{'quota':'1MiB','ttl':'5s'}");
+        tenants.client(0).expect(204, "PUT /v1/kv/roomy/k v");
+
+        tenants.cluster.run(Duration.ofMinutes(4));
+
+        forEachKind(kind -> {
+            assertThat(tenants.usage(1, kind.bucket()).path("used").asDouble())
+                    .as("%s", kind)
+                    .isLessThan(0.5);
+            tenants.client(0).expect(200, "GET " + kind.path(999));
+            tenants.writeKeys(0, kind, 1_000, 1_006);
+        });
+        assertThat(tenants.usage(1, "roomy").path("keys").asInt())
+                .as("a bucket with room keeps the usual delay")
+                .isOne();
+    }
+
+    @Test
+    void aJumpOfAllClocksPurgesNothingFromAFullBucket() {
+        TenantFixture tenants = withQuotas("eu:3");
+        tenants.set(0, "plain", "{'ttl':'1h'}");
+        int keys = tenants.fill(0, Kind.PLAIN, 0);
+
+        IntStream.range(0, 3).forEach(node -> tenants.cluster.nodes().stepClock(node, Duration.ofHours(2)));
         tenants.cluster.run(Duration.ofMinutes(3));
-        for (Kind kind : kinds) {
-            assertThat(tenants.usage(0, kind.bucket()).path("bytes").asInt()).isZero();
-            tenants.writeKeys(0, kind, 100, 110);
+
+        tenants.client(0).expect(404, "GET " + Kind.PLAIN.path(0));
+        assertThat(tenants.usage(0, "plain").path("keys").asInt()).isEqualTo(keys);
+    }
+
+    @Test
+    void aFractionOfAByteIsNoQuota() {
+        TenantFixture tenants = new TenantFixture("eu:1", Map.of());
+
+        for (String quota : List.of("1.5", "'1.5'", "'1.5B'")) {
+            Response response =
+                    tenants.client(0).send("PATCH /v1/buckets/b " + DocumentClient.json("{'quota':" + quota + "}"));
+            assertThat(response.status()).as("%s", response).isEqualTo(400);
+            assertThat(response.text()).contains("10GiB");
         }
+        tenants.set(0, "b", "{'quota':'1.5KiB'}");
     }
 }

@@ -5,8 +5,14 @@ import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.storage.BucketSize;
 import io.gramme.node.store.storage.StoredUsage;
+import io.gramme.node.store.terms.IndexSpec;
+import io.gramme.node.store.terms.Terms;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Ring;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,39 +27,76 @@ public final class Quotas {
     private final BucketViews buckets;
     private final ClusterViews views;
     private final StoredUsage usage;
+    private final Function<byte[], Collection<IndexSpec>> indexes;
 
     private @Nullable Ring countedRing;
     private int assignedPartitions;
 
-    public Quotas(BucketViews buckets, ClusterViews views, StoredUsage usage) {
+    /** @param indexes returns a bucket's secondary indexes */
+    public Quotas(
+            BucketViews buckets,
+            ClusterViews views,
+            StoredUsage usage,
+            Function<byte[], Collection<IndexSpec>> indexes) {
         this.buckets = buckets;
         this.views = views;
         this.usage = usage;
+        this.indexes = indexes;
     }
 
     /**
      * Whether the quota refuses a change other than a delete. A full bucket accepts one only if it replaces values that are
-     * at least as large as those that it leaves.
+     * at least as large as those that it leaves, and have at least as many index entries.
      */
     public boolean refuses(byte[] bucket, Supplier<List<Content>> replaced, Supplier<List<Content>> left) {
-        if (!isFull(bucket)) {
+        if (!hasUsed(bucket, 1)) {
             return false;
         }
-        long replacedBytes = sizeOf(replaced.get());
-        return replacedBytes == 0 || sizeOf(left.get()) > replacedBytes;
+        List<Content> before = replaced.get();
+        List<Content> after = left.get();
+        return sizeOf(before) == 0
+                || sizeOf(after) > sizeOf(before)
+                || (countsIndexes() && countTerms(bucket, after) > countTerms(bucket, before));
     }
 
-    /**
-     * Whether a full bucket's tombstones alone fill the allowance. With more of them, deleting every key would make no
-     * room.
-     */
+    /** Like {@link #refuses} for increments in a document, which may lengthen its numbers but add no field. */
+    public boolean refusesIncrements(byte[] bucket, Supplier<List<Content>> before, Supplier<List<Content>> after) {
+        return hasUsed(bucket, 1) && lengthWithoutNumbers(after.get()) > lengthWithoutNumbers(before.get());
+    }
+
+    /** Whether a full bucket's tombstones fill the allowance a second time, so that refusals must not add more. */
     public boolean isFullOfTombstones(byte[] bucket) {
-        return isFull(bucket)
+        return hasUsed(bucket, 1)
                 && usage.of(bucket).tombstoneBytes() >= buckets.policy(bucket).quotaBytes() * heldFraction();
     }
 
+    /** Whether a bucket has used half of its allowance, so that its expired keys must not wait for the usual purge. */
+    public boolean isHalfFull(byte[] bucket) {
+        return hasUsed(bucket, 0.5);
+    }
+
+    /**
+     * Whether the builds of a bucket's indexes must wait. They may exceed the allowance, because a node must be able to
+     * rebuild the indexes of a full bucket, but only up to twice its size.
+     */
+    public boolean isOverdrawn(byte[] bucket) {
+        return countsIndexes() && hasUsed(bucket, 2);
+    }
+
+    /** Whether the feature level is high enough for index entries to count, and for bookkeeping to be free. */
+    public boolean countsIndexes() {
+        Ring ring = views.current().ring();
+        return ring != null && ring.level().allows(FeatureLevel.INDEXES_IN_QUOTAS);
+    }
+
+    /** Whether index entries do not count yet, and would fill the bucket. */
+    public boolean isFullAfterUpgrade(byte[] bucket) {
+        double allowanceBytes = countsIndexes() ? 0 : buckets.policy(bucket).quotaBytes() * heldFraction();
+        return allowanceBytes > 0 && bytesWithIndexes(usage.of(bucket)) >= allowanceBytes;
+    }
+
     @SuppressWarnings("ReferenceEquality") // rings are shared snapshots
-    private boolean isFull(byte[] bucket) {
+    private boolean hasUsed(byte[] bucket, double ratio) {
         long quotaBytes = buckets.policy(bucket).quotaBytes();
         Ring ring = quotaBytes == 0 ? null : views.current().ring();
         if (ring == null) {
@@ -67,7 +110,7 @@ public final class Quotas {
         double lowerBound = (double) quotaBytes
                 * assignedPartitions
                 / ring.shape().partitions().count();
-        return chargedBytes(size) >= lowerBound && usedRatio(size, quotaBytes * heldFraction()) >= 1;
+        return chargedBytes(size) >= ratio * lowerBound && usedRatio(size, quotaBytes * heldFraction()) >= ratio;
     }
 
     /** The part of every quota that is this node's allowance. */
@@ -89,13 +132,34 @@ public final class Quotas {
     }
 
     /** The used part of an allowance, which is full at 1. A node without partitions knows nothing, and returns 0. */
-    public static double usedRatio(BucketSize size, double allowanceBytes) {
+    public double usedRatio(BucketSize size, double allowanceBytes) {
         return allowanceBytes == 0 ? 0 : chargedBytes(size) / allowanceBytes;
     }
 
-    /** Deletes must make room at once, but their tombstones may not grow without bound. */
-    private static double chargedBytes(BucketSize size) {
-        return Math.max((double) size.bytes(), (double) (size.bytes() + size.tombstoneBytes()) / 2);
+    /** Tombstones do not count, because the bucket's clients cannot remove them. */
+    private double chargedBytes(BucketSize size) {
+        return (double) (countsIndexes() ? bytesWithIndexes(size) : size.bytes());
+    }
+
+    /**
+     * Bookkeeping is free, so that the same values count the same after a restore. Half of the records' bytes count in
+     * any case, so that a bucket stores at most twice its allowance.
+     */
+    private static long bytesWithIndexes(BucketSize size) {
+        return size.bytes() - Math.min(size.bookkeepingBytes(), size.bytes() / 2) + size.indexBytes();
+    }
+
+    private long countTerms(byte[] bucket, List<Content> versions) {
+        return indexes.apply(bucket).stream()
+                .flatMapToInt(index -> versions.stream().mapToInt(content -> Terms.count(index, content.value())))
+                .sum();
+    }
+
+    private static long lengthWithoutNumbers(List<Content> documents) {
+        return documents.stream()
+                .flatMapToInt(json -> new String(json.value().toByteArray(), StandardCharsets.ISO_8859_1).chars())
+                .filter(each -> each != '-' && !Character.isDigit(each))
+                .count();
     }
 
     private static long sizeOf(List<Content> versions) {

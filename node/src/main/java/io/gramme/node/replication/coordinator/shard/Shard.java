@@ -80,7 +80,11 @@ public final class Shard {
     public Shard(CoordinatorPorts ports, CoordinatorSettings settings) {
         this.ports = ports;
         this.settings = settings;
-        this.quotas = new Quotas(ports.buckets(), ports.views(), ports.usage());
+        this.quotas = new Quotas(
+                ports.buckets(),
+                ports.views(),
+                ports.usage(),
+                bucket -> indexes.apply(bucket).values());
         this.timer = new RequestTimer(ports.clock(), ports.timers(), ports.guard());
         this.inFlight = new InFlightRequests(ports.timers(), ports.guard());
         this.pauses = new PauseDetector(ports.clock(), ports.timers());

@@ -12,6 +12,7 @@ import io.gramme.node.store.storage.IndexLookup;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.StoredUsage;
+import io.gramme.node.store.storage.TermIndexSizes;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.node.store.tree.TreeArena;
 import io.gramme.node.store.tree.TreeKey;
@@ -71,6 +72,10 @@ final class GroupTrees {
         this.partitions = partitions;
         this.key = key;
         this.arena = new TreeArena(partitions.fanout(), Math.max(1, partitions.count() / IndexGroups.COUNT + 1), key);
+    }
+
+    TermIndexSizes termSizes() {
+        return buckets.termSizes();
     }
 
     @Nullable
@@ -203,11 +208,8 @@ final class GroupTrees {
             return scan(index, (indexKey, entry) -> onReplaced(indexKey, IndexLookup.Missing.MISSING, entry));
         }
         // Releases before 0.7.0 saved only the trees.
-        if (savedCounts.hasRemaining()) {
-            buckets.load(savedCounts);
-            if (!buckets.isOverflowing()) {
-                return null;
-            }
+        if (savedCounts.hasRemaining() && buckets.load(savedCounts) && !buckets.isOverflowing()) {
+            return null;
         }
         buckets.reset(usage.preferred());
         return scan(index, (indexKey, entry) -> buckets.onReplaced(indexKey, IndexLookup.Missing.MISSING, entry));

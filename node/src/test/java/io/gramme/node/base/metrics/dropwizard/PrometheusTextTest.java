@@ -202,7 +202,7 @@ class PrometheusTextTest {
 
     @Test
     void aBucketHasSeriesOfItsUsageUntilItIsGone() {
-        BucketUsage cart = new BucketUsage("cart".getBytes(StandardCharsets.UTF_8), 3, 400, 0, 0, 7, 1, 500, 0.8);
+        BucketUsage cart = new BucketUsage("cart".getBytes(StandardCharsets.UTF_8), 3, 400, 90, 0, 0, 7, 1, 500, 0.8);
         metrics.setClusterHealthSource(() -> ClusterHealthSample.NONE.withUsage(List.of(cart)));
         ExpositionParser parsed = ExpositionParser.parse(metrics.prometheusText());
         assertThat(parsed.value("gramme_bucket_quota_used_ratio", Map.of("bucket", "cart")))

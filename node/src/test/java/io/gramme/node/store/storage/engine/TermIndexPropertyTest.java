@@ -11,10 +11,13 @@ import io.gramme.node.base.runtime.sim.Crash;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.sim.TermAudit;
 import io.gramme.node.store.terms.IndexSpec;
 import io.gramme.ring.Key;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -106,6 +109,14 @@ class TermIndexPropertyTest {
         audit();
         fixture.build(wanted);
         audit();
+        for (int number = 0; number < IndexGroups.COUNT; number++) {
+            int group = number;
+            assertThat(fixture.group(group).trees().termSizes().of(ByteBuffer.wrap(BY_A.bucket())))
+                    .as("the counted size of group %s, with seed %s", group, seed)
+                    .isEqualTo(Arrays.stream(wanted)
+                            .mapToLong(index -> TermAudit.scanSize(fixture.storage(), group, index))
+                            .sum());
+        }
     }
 
     private SimFiles restoredSnapshot(String name) throws IOException {

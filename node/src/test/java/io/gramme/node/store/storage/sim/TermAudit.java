@@ -8,6 +8,7 @@ import io.gramme.node.store.storage.NameCursor;
 import io.gramme.node.store.storage.NameRange;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.TermEntry;
+import io.gramme.node.store.storage.TermIndexSizes;
 import io.gramme.node.store.storage.engine.IndexGroups;
 import io.gramme.node.store.terms.IndexSpec;
 import io.gramme.node.store.terms.Terms;
@@ -78,6 +79,18 @@ public final class TermAudit {
             }
         }
         return problems;
+    }
+
+    /** Returns the size of the group's entries as quotas count it, or -1 unless the index is ready and readable. */
+    public static long scanSize(Storage storage, int group, IndexSpec index) {
+        long bytes = 0;
+        try (NameCursor cursor = storage.terms().scan(group, index.id(), ALL_ENTRIES, 0)) {
+            NameCursor.Step step = cursor == null ? NameCursor.Step.DAMAGED : cursor.next();
+            for (; step != NameCursor.Step.END && step != NameCursor.Step.DAMAGED; step = cursor.next()) {
+                bytes += step == NameCursor.Step.NAME ? cursor.name().length + TermIndexSizes.BYTES_PER_ENTRY : 0;
+            }
+            return step == NameCursor.Step.END ? bytes : -1;
+        }
     }
 
     /** Returns whether the index is ready and readable. */

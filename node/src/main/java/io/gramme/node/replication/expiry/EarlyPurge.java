@@ -1,0 +1,156 @@
+package io.gramme.node.replication.expiry;
+
+import io.gramme.node.base.metrics.BackgroundMetrics.Task;
+import io.gramme.node.replication.expiry.ExpirySweep.Listing;
+import io.gramme.node.replication.expiry.ExpirySweep.Range;
+import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.NameRange;
+import io.gramme.node.store.storage.Prefetcher.Part;
+import io.gramme.node.store.storage.Storage;
+import io.gramme.ring.Key;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Has the expired keys of buckets that are short of quota purged within minutes, because clients cannot delete them.
+ * It sweeps the names of each such bucket independently, so that a large bucket does not delay a small one. Like
+ * emptying, it relies on {@link SteadyTime}, so a clock jump loses no value. Confined to the shard's event loop.
+ */
+public final class EarlyPurge {
+    private static final long CHECK_INTERVAL_MILLIS = 10_000;
+    private static final long MIN_PAUSE_MILLIS = 30_000;
+
+    private final ExpiryService.Ports ports;
+    private final Supplier<List<byte[]>> buckets;
+    private final Purger purger;
+    private final int[] shardPartitions;
+    private final SteadyTime time = new SteadyTime();
+    /** The buckets whose sweep is running, or pausing after its end. */
+    private final Set<ByteBuffer> swept = new HashSet<>();
+
+    private boolean started;
+    private boolean stopped;
+
+    /** Purges those of a partition's keys whose records pass a test, if all owners agree. */
+    @FunctionalInterface
+    public interface Purger {
+        void purge(int partition, List<Key> keys, Predicate<KeyRecord> isDue, Runnable onEnd);
+    }
+
+    /** @param buckets supplies the buckets that are short of quota on this node */
+    public EarlyPurge(ExpiryService.Ports ports, Supplier<List<byte[]>> buckets, Purger purger, int[] shardPartitions) {
+        this.ports = ports;
+        this.buckets = buckets;
+        this.purger = purger;
+        this.shardPartitions = shardPartitions.clone();
+    }
+
+    /** The first call starts the service. */
+    public void open(Storage storage) {
+        if (!started) {
+            started = true;
+            schedule(CHECK_INTERVAL_MILLIS, () -> startSweeps(storage));
+        }
+    }
+
+    /** Stops the service before the store closes. */
+    public void stop() {
+        stopped = true;
+    }
+
+    private void schedule(long delayMillis, Runnable task) {
+        ports.timers().schedule(delayMillis, () -> {
+            if (!stopped) {
+                task.run();
+            }
+        });
+    }
+
+    private void startSweeps(Storage storage) {
+        schedule(CHECK_INTERVAL_MILLIS, () -> startSweeps(storage));
+        readClocks();
+        for (byte[] bucket : buckets.get()) {
+            if (swept.add(ByteBuffer.wrap(bucket))) {
+                new Sweep(storage, bucket).nextPartition();
+            }
+        }
+    }
+
+    private void readClocks() {
+        time.observe(ports.earliestWallMillis().getAsLong(), ports.clock().monotonicMillis());
+    }
+
+    /** Whether a record has values, and all have expired. The clocks may have jumped while it was loaded. */
+    private boolean isDue(KeyRecord record) {
+        readClocks();
+        return !record.hasOnlyTombstones()
+                && record.siblings().stream()
+                        .allMatch(version -> version.content().tombstone()
+                                || version.content().emptied()
+                                || time.dueMillis(version) <= time.nowMillis());
+    }
+
+    private final class Sweep {
+        private final Storage storage;
+        private final byte[] bucket;
+        private int nextIndex;
+        private long unexpiredNames;
+
+        Sweep(Storage storage, byte[] bucket) {
+            this.storage = storage;
+            this.bucket = bucket;
+        }
+
+        void nextPartition() {
+            if (nextIndex < shardPartitions.length) {
+                list(new Range(shardPartitions[nextIndex++], NameRange.ofBucket(bucket)));
+            } else {
+                // A millisecond for each name keeps the load independent of the bucket's size.
+                schedule(Math.max(MIN_PAUSE_MILLIS, unexpiredNames), () -> swept.remove(ByteBuffer.wrap(bucket)));
+            }
+        }
+
+        private void list(Range range) {
+            List<Key> expired = new ArrayList<>();
+            storage.prefetcher()
+                    .read(
+                            () -> ExpirySweep.listKeys(storage, range),
+                            listing -> storage.prefetcher()
+                                    .forEach(
+                                            listing.keys(),
+                                            key -> key,
+                                            Part.HEADER,
+                                            key -> addIfExpired(key, expired),
+                                            () -> purge(range.partition(), listing, expired)));
+        }
+
+        private void addIfExpired(Key key, List<Key> expired) {
+            if (storage.header(KeySpace.LIVE, key) instanceof Storage.HeaderFound found
+                    && found.header().expiryMillis() != 0
+                    && found.header().expiryMillis() <= time.nowMillis()) {
+                expired.add(key);
+            } else {
+                unexpiredNames++;
+            }
+        }
+
+        private void purge(int partition, Listing listing, List<Key> expired) {
+            Range remainder = listing.remainder();
+            Runnable next = () -> schedule(0, remainder == null ? this::nextPartition : () -> list(remainder));
+            long costBytes = ExpirySweep.SCAN_COST_BYTES + (long) listing.names() * ExpirySweep.NAME_COST_BYTES;
+            if (!ports.background()
+                    .request(
+                            Task.PURGE,
+                            costBytes,
+                            () -> purger.purge(partition, expired, EarlyPurge.this::isDue, next))) {
+                schedule(CHECK_INTERVAL_MILLIS, () -> purge(partition, listing, expired));
+            }
+        }
+    }
+}
