@@ -179,6 +179,7 @@ final class IndexTraffic {
             }
         }
         members().forEach(node -> audit.check(node, definitions(node), random.nextInt(2) == 0));
+        members().forEach(node -> audit.checkSizes(node, definitions(node)));
         List<Walk> walks = definitions(members().get(0)).stream()
                 .flatMap(index -> Stream.of(new TermQuery(index, false), new TermQuery(index, true)))
                 .map(query -> new Walk(query, random))

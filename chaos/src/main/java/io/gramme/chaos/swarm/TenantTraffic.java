@@ -107,6 +107,7 @@ final class TenantTraffic {
             case 0 -> get(path);
             case 1 -> get("/v1/kv/" + bucket);
             case 2, 3, 4 -> new HttpRequest("DELETE", path, isStrong ? "" : "force=true", Map.of(), "");
+            case 6 -> new HttpRequest("PUT", path, "ttl=1s", Map.of(), value);
             case 5 -> new HttpRequest("PUT", path, "", Map.of("If-Match", "*"), value);
             default ->
                 isDocument

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** Adds up the usage that the members of one region report. Stored figures are those of one copy. */
 final class RegionUsage {
     private static final List<String> NAME_FIELDS = List.of("bucket", "bucketBase64", "others");
-    private static final List<String> STORED_FIELDS = List.of("keys", "bytes", "tombstones", "tombstoneBytes");
+    private static final List<String> STORED_FIELDS =
+            List.of("keys", "bytes", "indexBytes", "tombstones", "tombstoneBytes");
     private static final List<String> REQUEST_FIELDS = List.of("requests", "refusals");
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

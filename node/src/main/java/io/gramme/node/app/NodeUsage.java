@@ -19,10 +19,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Collects each bucket's usage of a node. Confined to the control loop. */
 final class NodeUsage implements UsageRoutes.Source {
+    private static final long UPGRADE_CHECK_MILLIS = 5_000;
+
     private final NodeShard.Shared node;
     private final List<NodeShard> shards;
     private final StoredUsage stored;
@@ -46,27 +49,43 @@ final class NodeUsage implements UsageRoutes.Source {
         Set<ByteBuffer> names = new HashSet<>(sizes.keySet());
         names.addAll(requests.keySet());
         node.buckets().editor(0).list().forEach(entry -> names.add(ByteBuffer.wrap(entry.bucket())));
-        double heldFraction = shards.get(0).coordinator().shard().quotas.heldFraction();
+        double heldFraction = quotas().heldFraction();
         List<BucketUsage> usage = new ArrayList<>();
         for (ByteBuffer name : names) {
             byte[] bucket = new byte[name.remaining()];
             name.get(0, bucket);
-            BucketSize size = sizes.getOrDefault(name, BucketSize.EMPTY);
+            BucketSize size = sizes.getOrDefault(name, BucketSize.EMPTY).plusIndexBytes(stored.termBytes(name));
             BucketRequests.Totals totals = requests.getOrDefault(name, BucketRequests.Totals.NONE);
             double allowanceBytes = policy(bucket).quotaBytes() * heldFraction;
             usage.add(new BucketUsage(
                     bucket,
                     size.keys(),
                     size.bytes(),
+                    size.indexBytes(),
                     size.tombstones(),
                     size.tombstoneBytes(),
                     totals.requests(),
                     totals.refusals(),
                     (long) Math.ceil(allowanceBytes),
-                    Quotas.usedRatio(size, allowanceBytes)));
+                    quotas().usedRatio(size, allowanceBytes)));
         }
         usage.sort(Comparator.comparing(BucketUsage::name, Arrays::compareUnsigned));
         return usage;
+    }
+
+    private Quotas quotas() {
+        return shards.get(0).coordinator().shard().quotas;
+    }
+
+    /** Reports periodically whether raising the feature level would fill a bucket, until the level has risen. */
+    void watchUpgrade(Consumer<Boolean> onFillsBucket) {
+        node.ports().control().timers().schedule(UPGRADE_CHECK_MILLIS, () -> {
+            onFillsBucket.accept(node.buckets().editor(0).list().stream()
+                    .anyMatch(entry -> quotas().isFullAfterUpgrade(entry.bucket())));
+            if (!quotas().countsIndexes()) {
+                watchUpgrade(onFillsBucket);
+            }
+        });
     }
 
     /** Omits the dropped buckets whose records are gone. */

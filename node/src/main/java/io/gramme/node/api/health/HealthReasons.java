@@ -201,7 +201,7 @@ final class HealthReasons {
             // A node that has not joined the ring is reported separately, after the members.
             case READ_ONLY, DRAINING, SEATLESS_DATA -> "";
             // See HealthWarning.
-            case CERTIFICATE_HOST -> "";
+            case CERTIFICATE_HOST, UPGRADE_FILLS_BUCKET -> "";
             // See StrongHealth.
             case STRONG_REJOINING, STRONG_NEEDS_RECOVERY -> "";
             case DISK_FULL ->
@@ -236,7 +236,13 @@ final class HealthReasons {
             case WORK_STALLED ->
                 "its log names the work; resolve any other problems first, then reduce the load or add nodes";
             case CLOCK_AHEAD -> "timedatectl on its machine; gramme doctor shows the difference";
-            case READ_ONLY, DRAINING, SEATLESS_DATA, STRONG_REJOINING, STRONG_NEEDS_RECOVERY, CERTIFICATE_HOST -> "";
+            case READ_ONLY,
+                    DRAINING,
+                    SEATLESS_DATA,
+                    STRONG_REJOINING,
+                    STRONG_NEEDS_RECOVERY,
+                    CERTIFICATE_HOST,
+                    UPGRADE_FILLS_BUCKET -> "";
         };
     }
 

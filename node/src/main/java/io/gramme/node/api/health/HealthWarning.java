@@ -30,6 +30,16 @@ public record HealthWarning(HealthReason reason, OptionalLong sinceMillis, boole
                                         + member.addresses().data() + ", so clients that connect there reject it",
                                 "replace its tls.cert with one for that host, as from gramme cert node, or correct its listen.advertise"));
             }
+            if (view.peer(member.index()).conditions().contains(Condition.UPGRADE_FILLS_BUCKET)) {
+                warnings.add(
+                        observed(
+                                member.name(),
+                                Condition.UPGRADE_FILLS_BUCKET.text(),
+                                member.name()
+                                        + " stores a bucket that will be full at feature level 8, where index entries"
+                                        + " count towards quotas, so the level does not rise automatically",
+                                "raise each quota above SIZE plus INDEXES in gramme bucket usage, or drop indexes; gramme cluster upgrade raises the level regardless"));
+            }
         }
         for (String spare : inputs.replacement().deadSpares()) {
             warnings.add(

@@ -43,6 +43,10 @@ public final class RingProposer {
         return known == null ? null : known.ring();
     }
 
+    ClusterView view() {
+        return publisher.current();
+    }
+
     Membership membership() {
         return membership;
     }

@@ -9,6 +9,7 @@ import io.gramme.node.store.terms.IndexSpec;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,12 +21,15 @@ public final class IndexBuilder {
 
     private final Background background;
     private final Timers timers;
+    private final Predicate<byte[]> isOverdrawn;
     private @Nullable Storage storage;
     private @Nullable Set<IndexSpec> wanted;
     private boolean running;
     private boolean stopped;
 
-    public IndexBuilder(Background background, Timers timers) {
+    /** @param isOverdrawn whether a bucket is so far beyond its quota that its indexes must not be built further */
+    public IndexBuilder(Background background, Timers timers, Predicate<byte[]> isOverdrawn) {
+        this.isOverdrawn = isOverdrawn;
         this.background = background;
         this.timers = timers;
     }
@@ -33,6 +37,7 @@ public final class IndexBuilder {
     /** Sets the shard's store, once it is open. */
     public void open(Storage openedStorage) {
         storage = openedStorage;
+        openedStorage.terms().pauseBuildsIf(isOverdrawn);
         start();
     }
 
@@ -66,9 +71,14 @@ public final class IndexBuilder {
         }
     }
 
+    private boolean awaitsQuota() {
+        return wanted != null && wanted.stream().anyMatch(index -> isOverdrawn.test(index.bucket()));
+    }
+
     private void onStep(Storage store, ShardTermIndexes.Step step) {
         running = !step.finished();
-        if (running && step.bytes() == 0) {
+        // A build that waits for its bucket's quota must not make the cluster unhealthy.
+        if (running && step.bytes() == 0 && !awaitsQuota()) {
             background.onBlocked(Task.INDEX, RETRY_MILLIS);
         } else {
             background.onProgress(Task.INDEX);

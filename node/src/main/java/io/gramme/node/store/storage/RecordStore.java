@@ -27,6 +27,7 @@ import io.gramme.ring.Partitions;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -62,6 +63,7 @@ public final class RecordStore {
     private BiConsumer<Key, Entry> beforeStore = (key, entry) -> {};
     private Predicate<Key> liveKeyFilter = key -> false;
     private Predicate<Key> droppedKeys = key -> false;
+    private BooleanSupplier measuresBookkeeping = () -> false;
     private BiPredicate<Key, ReplicaUse> trustCheck = (key, use) -> false;
     private Consumer<Key> onPurgedCopy = key -> {};
     private Consumer<Key> onHintOrTransfer = key -> {};
@@ -120,6 +122,11 @@ public final class RecordStore {
     public void setDroppedKeys(Predicate<Key> test) {
         droppedKeys = test;
         storage.setGarbage(test);
+    }
+
+    /** Sets the test whether the feature level allows {@link Header#bookkeepingBytes}. Until then, no header has it. */
+    public void measureBookkeepingIf(BooleanSupplier isAllowed) {
+        measuresBookkeeping = isAllowed;
     }
 
     public boolean isDropped(Key key) {
@@ -346,7 +353,7 @@ public final class RecordStore {
 
     /** Encodes a stored record and its header for the byte store. */
     public Entry entryOf(StoredRecord stored) {
-        return encoder.entryOf(stored);
+        return encoder.entryOf(stored, measuresBookkeeping.getAsBoolean());
     }
 
     /**

@@ -3,6 +3,7 @@ package io.gramme.node.store.storage;
 import io.gramme.node.base.runtime.Pace;
 import io.gramme.node.store.terms.IndexSpec;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,9 @@ public interface ShardTermIndexes {
      * the store.
      */
     default void define(Set<IndexSpec> wanted) {}
+
+    /** Sets the test for the buckets whose builds have to wait. */
+    default void pauseBuildsIf(Predicate<byte[]> mustWait) {}
 
     /**
      * Does one step of a build, within {@link Prefetcher#read}.

@@ -43,13 +43,21 @@ public final class StoredUsage {
         return occupiedPartitions.contains(partition);
     }
 
+    /** The size of a bucket, including its secondary indexes. */
     public synchronized BucketSize of(byte[] bucket) {
         ByteBuffer name = ByteBuffer.wrap(bucket);
         BucketSize size = BucketSize.EMPTY;
         for (BucketCounts counts : groups.values()) {
-            size = size.plus(counts.of(name));
+            size = size.plus(counts.of(name)).plusIndexBytes(counts.termSizes().of(name));
         }
         return size;
+    }
+
+    /** The size of a bucket's secondary indexes. */
+    public synchronized long termBytes(ByteBuffer bucket) {
+        return groups.values().stream()
+                .mapToLong(counts -> counts.termSizes().of(bucket))
+                .sum();
     }
 
     /** Whether an index group may have live records of a bucket. */
@@ -58,7 +66,7 @@ public final class StoredUsage {
         return counts == null || counts.mayHave(ByteBuffer.wrap(bucket));
     }
 
-    /** Returns the buckets that have records, which may include {@link BucketCounts#OTHERS}. */
+    /** Returns the buckets that have records, which may include {@link BucketCounts#OTHERS}, without secondary indexes. */
     public synchronized Map<ByteBuffer, BucketSize> all() {
         Map<ByteBuffer, BucketSize> sizes = new HashMap<>();
         groups.values().forEach(counts -> counts.addTo(sizes));

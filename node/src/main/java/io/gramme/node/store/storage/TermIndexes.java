@@ -38,6 +38,7 @@ public final class TermIndexes {
 
     private final IndexGroup group;
     private final Partitions partitions;
+    private final TermIndexSizes sizes;
     private final DeadRanges deadRanges = new DeadRanges();
     private final Map<Long, TermIndex> byId = new LinkedHashMap<>();
     private Map<ByteBuffer, List<TermIndex>> maintainedByBucket = Map.of();
@@ -46,9 +47,10 @@ public final class TermIndexes {
     private @Nullable IndexDamage damage;
 
     /** Reads the definitions. Call it before the log is replayed. */
-    public TermIndexes(IndexGroup group, Partitions partitions) {
+    public TermIndexes(IndexGroup group, Partitions partitions, TermIndexSizes sizes) {
         this.group = group;
         this.partitions = partitions;
+        this.sizes = sizes;
         byte[] from = IndexKey.ofTerm(TermIndex.DEFINITIONS, new byte[] {0});
         try (IndexCursor cursor = group.scan(from, IndexKey.ofTerm(TermIndex.DEFINITIONS, new byte[] {1}))) {
             IndexCursor.Step step = cursor.next();
@@ -100,6 +102,11 @@ public final class TermIndexes {
                 .filter(index -> !index.isDropped())
                 .collect(Collectors.groupingBy(
                         index -> ByteBuffer.wrap(index.spec().bucket())));
+        sizes.setIndexes(
+                byId.values().stream()
+                        .filter(index -> index.state() != State.DROPPING)
+                        .toList(),
+                group);
     }
 
     public Collection<TermIndex> all() {
@@ -133,6 +140,10 @@ public final class TermIndexes {
             Terms termsBefore = ofBefore.apply(index.spec());
             Terms termsAfter = ofAfter.apply(index.spec());
             updates.add(() -> index.replace(key, partition, termsBefore, termsAfter));
+            // The successor of an unreadable record is usually its repaired copy, whose entries count already.
+            if (termsBefore.expiryMillis() != UNKNOWN_EXPIRY) {
+                updates.add(() -> sizes.onReplaced(index, key, partition, termsBefore, termsAfter));
+            }
             entryBytes += heapBytes(termsBefore, key) + heapBytes(termsAfter, key);
         }
         long addedBytes = entryBytes;
@@ -160,6 +171,7 @@ public final class TermIndexes {
     public int fill(TermIndex index, Key key, Storage.ReadOutcome committed, KeyGuard guard) {
         Terms terms = termsOf(key, committed, 0, guard).apply(index.spec());
         index.replace(key, partitions.of(key.hash()), Terms.NONE, terms);
+        sizes.onFilled(index, key, partitions.of(key.hash()), terms);
         return terms.encoded().size();
     }
 

@@ -2524,7 +2524,7 @@ paths:
       summary: Raises the feature level to the highest that all nodes support. Nodes on older releases can then no longer take part.
       responses: {"200": {description: "Same as GET. Returned once the new level is decided, or if it was already in effect."}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["409"], test: LevelSimTest}
-      x-examples: [{path: /v1/admin/upgrade, status: 200, contains: '"level":7'}]
+      x-examples: [{path: /v1/admin/upgrade, status: 200, contains: '"level":8'}]
   /v1/admin/regions:
     parameters: [{$ref: "#/components/parameters/node"}]
     get:
@@ -3326,11 +3326,12 @@ components:
               bytes: {type: integer, format: int64, description: The uncompressed size of their records.}
               tombstones: {type: integer, format: int64}
               tombstoneBytes: {type: integer, format: int64}
+              indexBytes: {type: integer, format: int64, description: The uncompressed size of the keys' entries in the storage index and in secondary indexes.}
               requests: {type: integer, format: int64, description: Requests and operations of batches since the node started.}
               refusals: {type: integer, format: int64, description: "Those refused for load, the quota or the bucket's state."}
               quota: {type: integer, format: int64}
               allowance: {type: integer, format: int64, description: "This node's part of the quota, in proportion to the partitions that it holds."}
-              used: {type: number, description: "The used part of the allowance, which is full at 1. It is `bytes`, or half of `bytes` plus `tombstoneBytes` if that is more."}
+              used: {type: number, description: "The used part of the allowance, which is full at 1. It counts `indexBytes`, and `bytes` without the bookkeeping of the records. Below feature level 8, it counts just `bytes`."}
         disk:
           type: object
           required: [roomBytes]

@@ -75,6 +75,7 @@ public final class UsageRoutes implements AdminRoutes {
         json.put("state", policy.state().text())
                 .put("keys", usage.keys())
                 .put("bytes", usage.bytes())
+                .put("indexBytes", usage.indexBytes())
                 .put("tombstones", usage.tombstones())
                 .put("tombstoneBytes", usage.tombstoneBytes())
                 .put("requests", usage.requests())

@@ -307,7 +307,9 @@ final class PatchCommit {
                 patch == null ? CausalContext.EMPTY : patch.request().context();
         Supplier<List<Content>> visibleBefore = () -> render(before);
         Supplier<List<Content>> visibleAfter = () -> render(editor.buildRecord());
-        if (shard.quotas.refuses(bucket, visibleBefore, visibleAfter)) {
+        if (patch != null && !patch.patch.canRemove() && patch.patch.additions().isEmpty()) {
+            return shard.quotas.refusesIncrements(bucket, visibleBefore, visibleAfter);
+        } else if (shard.quotas.refuses(bucket, visibleBefore, visibleAfter)) {
             return true;
         }
         // A patch that removes parts stores their exclusions, and must pass.

@@ -63,7 +63,7 @@ final class GroupStore {
         this.index = index;
         this.trees = trees;
         this.names = new NameIndex(index, partitions);
-        this.terms = new TermIndexes(index, partitions);
+        this.terms = new TermIndexes(index, partitions, trees.termSizes());
         this.counts = new KeyCounts(index, number, partitions);
         this.liveBytes = state.liveBytes().copy();
         this.sequence = state.sequence();

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One shard's {@link ShardTermIndexes}. It works on its groups one after the other. Confined to the shard's loop. */
@@ -35,6 +36,7 @@ final class GroupedTermIndexes implements ShardTermIndexes {
     private final EngineContext context;
     private final Map<Long, Pace> builds = new HashMap<>();
     private Set<IndexSpec> wanted = Set.of();
+    private Predicate<byte[]> isPaused = bucket -> false;
 
     GroupedTermIndexes(ShardStorage shard, List<GroupMaintenance> maintenance, EngineContext context) {
         this.shard = shard;
@@ -59,6 +61,11 @@ final class GroupedTermIndexes implements ShardTermIndexes {
             shard.ownedGroups().forEach(group -> group.defineIndexes(specs));
             maintenance.forEach(GroupMaintenance::startDueWork);
         }
+    }
+
+    @Override
+    public void pauseBuildsIf(Predicate<byte[]> mustWait) {
+        isPaused = mustWait;
     }
 
     @Override
@@ -149,7 +156,7 @@ final class GroupedTermIndexes implements ShardTermIndexes {
                 }
                 TermIndex index = Objects.requireNonNull(group.terms().get(spec.id()));
                 finished &= index.state() != State.FILLING && !index.isDropped();
-                if (index.state() == State.FILLING && !hasFullDeltas(group, 2) && mayFill(group)) {
+                if (index.state() == State.FILLING && !hasFullDeltas(group, 2) && mayFill(group, index)) {
                     return new Step(workOn(group, index, maxBytes), false);
                 }
             }
@@ -158,8 +165,9 @@ final class GroupedTermIndexes implements ShardTermIndexes {
     }
 
     /** The fill must not take the space that clients' writes need. */
-    private boolean mayFill(GroupStore group) {
+    private boolean mayFill(GroupStore group, TermIndex index) {
         return group.names().isComplete()
+                && !isPaused.test(index.spec().bucket())
                 && group.allWritesKnowTheIndexes()
                 && !shard.log().diskSpace().isNearlyFull();
     }

@@ -382,9 +382,8 @@ final class ShardStorage implements Storage, MerkleTrees {
     public void write(Reservation reservation, KeySpace space, Key key, Entry entry, OnDurable onDurable) {
         int payloadBytes = entry.payload().length;
         int reservedBytes = WriteReservations.consume(reservation, payloadBytes);
-        int flags = entry.header().flags();
-        Invariants.check((flags & ~Byte.MAX_VALUE) == 0, "header flags %s", flags);
         int frameBytes = ShardLog.putFrameBytes(key, payloadBytes);
+        IndexEntry.checkFits(entry.header(), frameBytes);
         byte[] indexKey = IndexKey.of(partitions, space, key);
         PendingWrite write = new PendingWrite(group(key), indexKey, entry, frameBytes, guarded(key, onDurable));
         append(write, space, key, reservedBytes);
