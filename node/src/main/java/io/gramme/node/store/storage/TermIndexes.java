@@ -103,10 +103,7 @@ public final class TermIndexes {
                 .collect(Collectors.groupingBy(
                         index -> ByteBuffer.wrap(index.spec().bucket())));
         sizes.setIndexes(
-                byId.values().stream()
-                        .filter(index -> index.state() != State.DROPPING)
-                        .toList(),
-                group);
+                byId.values().stream().filter(index -> !index.isDropped()).toList(), group);
     }
 
     public Collection<TermIndex> all() {
