@@ -84,12 +84,14 @@ class DroppedBucketIT {
         assertFails(restore.replace("--into NEW", "--in-place"), ExitCodes.BUCKET_REFUSED, "--into BUCKET");
 
         succeed("bucket set cart2 share=9");
-        succeed(restore.replace("NEW", "cart2"));
+        assertThat(succeed(restore.replace("NEW", "cart2")).err()).contains("gramme bucket set cart2 state=open");
 
+        assertFails("get cart2/alice", ExitCodes.BUCKET_REFUSED, "bucket-closed");
+        succeed("bucket set cart2 state=open");
         assertThat(succeed("get cart2/alice").out()).isEqualTo("apples");
         assertThat(succeed("get cart2/total --strong").out()).isEqualTo("7");
         assertThat(succeed("bucket show cart2").out().replaceAll(" +", " "))
-                .contains("ttl 30d", "quota -", "share 9", "state -");
+                .contains("ttl 30d", "quota 1", "share 9", "state -");
         succeed("backup verify --live");
     }
 

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the restore of quotas, shares, states and protection, against a fake node. */
 class RestorePoliciesIT {
@@ -33,6 +35,11 @@ class RestorePoliciesIT {
         on("GET /v1/kv/b", 200, "{'keys':[]}");
         on("GET /v1/buckets/b", 200, "{'share':2,'quota':null}");
         on("PATCH /v1/buckets/b", 200, "{}");
+        on("GET /v1/buckets/gone", 200, "{}");
+        on("GET /v1/indexes/gone", 200, "{'indexes':[]}");
+        on("GET /v1/kv/gone", 200, "{'keys':[]}");
+        on("PATCH /v1/buckets/gone", 200, "{}");
+        on("POST /v1/admin/backup/tokens", 200, "{}");
         on("POST /v1/batch", 200, "{'results':[{'status':204}]}");
         backup = new WrittenBackup(directory, "ours");
         backup.settings("b", "{'quota':1024,'share':8,'state':'closed','protected':true}");
@@ -61,15 +68,120 @@ class RestorePoliciesIT {
                 .toList();
     }
 
+    /** The changes other than those of keys, with single quotes. */
+    private List<String> settingsChanges() {
+        return changes().stream()
+                .filter(request -> !request.line().startsWith("POST /v1/batch"))
+                .map(request -> request.line() + " " + request.body().replace('"', '\''))
+                .toList();
+    }
+
     @Test
-    void allOmitsDroppedBucketsAndAddsTheMissingPoliciesAfterTheKeys() {
+    void allAddsTheMissingPoliciesAndRetiresDroppedNamesAfterTheKeysAndBeforeTheTokens() {
+        Result result = restore("--all --tokens");
+
+        assertThat(result.code()).as("%s", result).isZero();
+        assertThat(result.err()).contains("gone stays dropped", "gramme bucket set b state=open");
+        assertThat(changes().get(0).body()).contains("\"bucket\":\"b\"").doesNotContain("gone");
+        assertThat(settingsChanges())
+                .containsExactly(
+                        "PATCH /v1/buckets/b {'quota':1024,'state':'closed','protected':true}",
+                        "PATCH /v1/buckets/gone {'state':'closed'}",
+                        "PATCH /v1/buckets/gone {'state':'dropped'}",
+                        "POST /v1/admin/backup/tokens {}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "GET /v1/kv/gone | {'keys':[{'key':'new'}]}",
+                "GET /v1/indexes/gone | {'indexes':[{'name':'i','fields':['/a']}]}",
+                "GET /v1/buckets/gone | {'ttl':'1h'}",
+                "GET /v1/buckets/gone | {'state':'closed'}"
+            })
+    void allDropsNoBucketThatTheTargetClusterUses(String request, String response) {
+        on(request, 200, response);
+
         Result result = restore("--all");
 
         assertThat(result.code()).as("%s", result).isZero();
-        assertThat(result.err()).contains("b was closed, but is restored as an open bucket");
-        assertThat(changes()).hasSize(2);
-        assertThat(changes().get(0).body()).contains("\"bucket\":\"b\"").doesNotContain("gone");
-        assertThat(changes().get(1).body()).isEqualTo("{\"quota\":1024,\"protected\":true}");
+        assertThat(result.err()).contains("gone had been dropped, but stays");
+        assertThat(settingsChanges()).noneMatch(change -> change.contains("gone"));
+    }
+
+    @Test
+    void allDropsNoBucketThatWasWrittenDuringTheRestore() {
+        node.enqueue("GET /v1/kv/gone", 200, Map.of(), "{\"keys\":[{\"key\":\"new\"}]}");
+
+        Result result = restore("--all");
+
+        assertThat(result.err()).contains("gone stays dropped", "gone had been dropped, but stays");
+        assertThat(settingsChanges()).noneMatch(change -> change.contains("gone"));
+    }
+
+    @Test
+    void aRunThatFailedAfterClosingABucketCanBeResumed() {
+        on("POST /v1/admin/backup/tokens", 400, "{'type':'x/invalid-parameter'}");
+        assertThat(restore("--all --tokens").code()).isNotZero();
+        on("GET /v1/buckets/b", 200, "{'state':'closed'}");
+        on("GET /v1/buckets/gone", 200, "{'state':'dropped'}");
+        on("POST /v1/admin/backup/tokens", 200, "{}");
+
+        // The second of these runs is no longer a resumed one.
+        for (int run = 0; run < 2; run++) {
+            node.requests.clear();
+            Result result = restore("--all --tokens");
+
+            assertThat(result.code()).as("%s", result).isZero();
+            assertThat(result.err()).contains("b is already closed").doesNotContain("gone");
+            assertThat(changes())
+                    .singleElement()
+                    .matches(request -> request.line().endsWith("/tokens"));
+        }
+        assertThat(restore("--all").code()).isEqualTo(ExitCodes.BUCKET_REFUSED);
+    }
+
+    @Test
+    void theTokensDoNotComeBeforeThePoliciesThatATargetWithAllKeysLacks() {
+        on(
+                "GET /v1/kv/b",
+                200,
+                "{'keys':[{'key':'k','etag':'e','context':'c','siblings':"
+                        + "[{'contentType':'text/plain; charset=utf-8','text':'kept'}]}]}");
+
+        Result result = restore("--all --tokens");
+
+        assertThat(result.code()).as("%s", result).isZero();
+        assertThat(changes()).hasSize(4);
+        assertThat(settingsChanges().get(0)).contains("/b ", "'state':'closed'");
+    }
+
+    @Test
+    void addingTheMissingKeysClosesNoBucketThatIsInUse() {
+        addNewerKey();
+        String resume = restore("--all").err().replaceFirst("(?s).*add the missing ones.*?(--resume \\S+).*", "$1");
+
+        Result result = restore("--all " + resume);
+
+        assertThat(result.code()).as("%s", result).isZero();
+        assertThat(result.err()).contains("b stays open");
+        assertThat(settingsChanges()).contains("PATCH /v1/buckets/b {'quota':1024,'protected':true}");
+    }
+
+    @Test
+    void aCopyGetsThePolicyOrAWarningIfTheTokenMayNotSetIt() {
+        on("GET /v1/buckets/copy", 200, "{}");
+        on("GET /v1/kv/copy", 200, "{'keys':[]}");
+        on("PATCH /v1/buckets/copy", 403, "{'type':'x/forbidden'}");
+
+        Result result = restore("b --into copy");
+
+        assertThat(result.code()).as("%s", result).isZero();
+        assertThat(result.err()).contains("need the cluster's administrator").doesNotContain("is closed");
+        assertThat(settingsChanges())
+                .containsExactly("PATCH /v1/buckets/copy {'quota':1024,'share':8,'state':'closed','protected':true}");
     }
 
     @Test

@@ -163,15 +163,20 @@ final class LiveCluster {
                 .json();
     }
 
-    /** The keys are already restored, so a cluster that has no such settings causes only a warning. */
-    void patchPolicy(String bucket, JsonNode policy) {
+    /**
+     * Returns whether the settings were applied. The keys are already restored, so a cluster that has no such settings,
+     * or a token that may not change them, causes only a warning.
+     */
+    boolean patchPolicy(String bucket, JsonNode policy) {
         CliResponse response = send(CliRequest.json("PATCH", DocumentSupport.settingsPath(bucket), policy));
-        if (BucketPolicies.isUnsupported(cli, response)) {
-            cli.console()
-                    .warn("the settings " + policy + " of " + bucket + " need feature level 7, and are not restored");
-        } else {
-            response.orFail();
+        boolean isForbidden = response.problemType().equals("forbidden");
+        if (isForbidden || BucketPolicies.isUnsupported(cli, response)) {
+            String need = isForbidden ? "the cluster's administrator" : "feature level 7";
+            cli.console().warn("the settings " + policy + " of " + bucket + " need " + need + ", and are not restored");
+            return false;
         }
+        response.orFail();
+        return true;
     }
 
     void putSettings(String bucket, JsonNode settings) {
@@ -252,6 +257,13 @@ final class LiveCluster {
                 }
             }
         }
+    }
+
+    /** Whether a bucket has a key of any kind, or a lock. */
+    boolean hasKeys(String bucket) {
+        return new Pager("keys", (limit, cursor) -> page(bucket, null, false, cursor)).findsKey()
+                || (hasStrongKeys()
+                        && new Pager("keys", (limit, cursor) -> page(bucket, null, true, cursor)).findsKey());
     }
 
     private int listQuorum() {

@@ -9,6 +9,7 @@ import io.gramme.backup.format.EntrySink;
 import io.gramme.backup.format.KeyId;
 import io.gramme.backup.format.Repository;
 import io.gramme.cli.api.Await;
+import io.gramme.cli.api.BucketPolicies;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.command.CommandFailure;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a restore. It downloads and verifies the selection, lists the target, plans, asks, and only then writes:
- * settings and indexes first, then the keys, then quotas, and tokens last. If no plan could stop a large restore, it
+ * settings and indexes first, then the keys, then quotas and states, and tokens last. If no plan could stop a large restore, it
  * writes the keys while it plans them.
  */
 final class Restore {
@@ -176,7 +177,7 @@ final class Restore {
                     return ExitCodes.OK;
                 }
                 planAll(plan, table);
-                if (notEmpty != null && tokens != null) {
+                if (notEmpty != null && tokens != null && !settings.hasPolicies()) {
                     console.note("the cluster already has the saved keys, so only the tokens are restored");
                     return command.restoreOnlyTokens(cluster, tokens);
                 }
@@ -218,18 +219,24 @@ final class Restore {
         Set<String> buckets = new TreeSet<>(selected == null ? saved.byBucket().keySet() : Set.of(selected));
         if (selection.all) {
             buckets.addAll(savedIndexes.byBucket().keySet());
+            saved.policies().keySet().stream().filter(saved::isDropped).forEach(settings::planDrop);
         }
+        Set<String> finished =
+                buckets.stream().filter(bucket -> isFinished(bucket, saved)).collect(Collectors.toSet());
         download(point, saved.withoutDropped(entry -> {
-            buckets.add(KeyName.text(entry.key().bucket()));
-            table.put(RestorePlan.SAVED, entry.key(), entry.line());
-            savedEntries++;
-            hasSavedStrongKeys |= entry.key().strong();
+            String bucket = KeyName.text(entry.key().bucket());
+            if (!finished.contains(bucket)) {
+                buckets.add(bucket);
+                table.put(RestorePlan.SAVED, entry.key(), entry.line());
+                savedEntries++;
+                hasSavedStrongKeys |= entry.key().strong();
+            }
         }));
-        buckets.removeIf(saved::isDropped);
+        buckets.removeIf(bucket -> saved.isDropped(bucket) || finished.contains(bucket));
         if (later != null) {
             later.download(this::download, table);
         }
-        buckets.forEach(bucket -> settings.plan(bucket, command, saved, later));
+        buckets.forEach(bucket -> settings.plan(bucket, command, saved, later, note.keepsKeys));
         indexes.plan(
                 buckets,
                 command,
@@ -238,6 +245,25 @@ final class Restore {
         for (String bucket : buckets) {
             listTarget(bucket, table);
         }
+    }
+
+    /**
+     * Whether an earlier run has restored a bucket and closed it again, so that a run that adds the remaining settings or
+     * the tokens must pass over it.
+     */
+    private boolean isFinished(String bucket, SavedSettings saved) {
+        if (!selection.all
+                || !(note.isResuming || command.tokens)
+                || !BucketPolicies.stateOf(saved.policy(bucket)).equals(BucketPolicies.CLOSED)
+                || !BucketPolicies.stateOf(cluster.settings(bucket)).equals(BucketPolicies.CLOSED)) {
+            return false;
+        }
+        if (!note.isResuming) {
+            notEmpty = SettingsRestore.notOpen(bucket, BucketPolicies.CLOSED);
+        }
+        console.warn("the bucket " + bucket + " is already closed, as in the backup, so its keys are neither compared"
+                + " nor restored; to include it, set state=open first");
+        return true;
     }
 
     private void download(RestorePoint state, EntrySink sink) throws IOException {

@@ -9,7 +9,10 @@ import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.ShellQuoting;
 import io.gramme.cli.output.Console;
+import io.gramme.cli.output.Json;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -18,14 +21,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the restored buckets their saved settings. A target keeps its quota, share, state and protection. Only a restore
- * of everything adds the saved ones that it lacks, after the keys, because a quota could refuse them.
+ * Gives the restored buckets their saved settings. A target keeps its quota, share, state and protection. Unless the
+ * restore is in place, the target gets the saved ones that it lacks, after the keys, because they could refuse those.
  */
 final class SettingsRestore {
     private final LiveCluster cluster;
     private final Console console;
     private final Map<String, ObjectNode> changes = new TreeMap<>();
     private final Map<String, JsonNode> policies = new TreeMap<>();
+
+    /** The names to retire, because their buckets had been dropped. */
+    private final List<String> drops = new ArrayList<>();
 
     /** The targets whose setting {@code siblings} is about to be fixed for good. */
     private final Set<String> newSiblingsSettings = new HashSet<>();
@@ -37,15 +43,21 @@ final class SettingsRestore {
         this.console = console;
     }
 
-    void plan(String bucket, RestoreCommand command, SavedSettings saved, @Nullable LaterChanges later) {
+    /** @param keepsKeys whether the restore only adds to a target that applications may be using */
+    void plan(
+            String bucket,
+            RestoreCommand command,
+            SavedSettings saved,
+            @Nullable LaterChanges later,
+            boolean keepsKeys) {
         String target = command.targetOf(bucket);
         JsonNode document = cluster.settings(target);
         requireOpen(target, BucketPolicies.stateOf(document));
         if (command.inPlace && document.path("protected").asBoolean()) {
             protectedBucket = target;
         }
-        if (command.selection.all) {
-            planPolicy(target, saved.policy(bucket), SavedSettings.policyOf(document));
+        if (!command.inPlace) {
+            planPolicy(target, saved.policy(bucket), SavedSettings.policyOf(document), keepsKeys);
         }
         ObjectNode live = SavedSettings.normalize(document);
         ObjectNode wanted = saved.fittedTo(bucket, cluster.replicas());
@@ -97,13 +109,21 @@ final class SettingsRestore {
 
     private static void requireOpen(String target, String state) {
         if (!state.equals(BucketPolicies.OPEN)) {
-            throw new CommandFailure(
-                    ExitCodes.BUCKET_REFUSED,
-                    "the bucket " + target + " is " + state + "; nothing was changed",
-                    state.equals(BucketPolicies.CLOSED)
-                            ? "gramme bucket set " + ShellQuoting.quoteIfNeeded(target) + " state=open"
-                            : "its name is retired, so restore it into a new bucket with --into BUCKET");
+            throw notOpen(target, state);
         }
+    }
+
+    static CommandFailure notOpen(String target, String state) {
+        return new CommandFailure(
+                ExitCodes.BUCKET_REFUSED,
+                "the bucket " + target + " is " + state + "; nothing was changed",
+                state.equals(BucketPolicies.CLOSED)
+                        ? setState(target, BucketPolicies.OPEN)
+                        : "its name is retired, so restore it into a new bucket with --into BUCKET");
+    }
+
+    private static String setState(String bucket, String state) {
+        return "gramme bucket set " + ShellQuoting.quoteIfNeeded(bucket) + " state=" + state;
     }
 
     /** A restore to a wrong time would have the effect of a clear. */
@@ -118,19 +138,41 @@ final class SettingsRestore {
         }
     }
 
-    private void planPolicy(String target, ObjectNode saved, ObjectNode live) {
+    private void planPolicy(String target, ObjectNode saved, ObjectNode live, boolean keepsKeys) {
         ObjectNode missing = saved.deepCopy();
         live.fieldNames().forEachRemaining(missing::remove);
-        if (missing.remove("state") != null) {
-            console.warn("the bucket " + target + " was closed, but is restored as an open bucket");
+        if (keepsKeys && missing.remove("state") != null) {
+            console.warn("the saved bucket was closed, but " + target + " stays open because it may be in use;"
+                    + " to close it, run " + setState(target, BucketPolicies.CLOSED));
         }
         if (!missing.isEmpty()) {
             policies.put(target, missing);
         }
     }
 
+    /** Plans to retire the name of a dropped bucket, so that the restored tokens cannot fill it again. */
+    void planDrop(String bucket) {
+        if (mayRetire(bucket)) {
+            drops.add(bucket);
+        }
+    }
+
+    /** A drop cannot be undone, so a bucket to which this cluster has given keys, indexes or settings is spared. */
+    private boolean mayRetire(String bucket) {
+        JsonNode live = cluster.settings(bucket);
+        boolean isUnused = SavedSettings.normalize(live).isEmpty()
+                && SavedSettings.policyOf(live).isEmpty()
+                && cluster.indexes(bucket).isEmpty()
+                && !cluster.hasKeys(bucket);
+        if (!isUnused && !BucketPolicies.stateOf(live).equals(BucketPolicies.DROPPED)) {
+            console.warn("the bucket " + bucket + " had been dropped, but stays because it has keys, indexes or"
+                    + " settings in this cluster; if nothing needs it, close it and run gramme bucket drop");
+        }
+        return isUnused;
+    }
+
     boolean hasPolicies() {
-        return !policies.isEmpty();
+        return !policies.isEmpty() || !drops.isEmpty();
     }
 
     int count() {
@@ -139,7 +181,11 @@ final class SettingsRestore {
 
     /** One line for each bucket whose settings change. */
     String planText() {
-        return describe(changes, "settings of ") + describe(policies, "after the keys, settings of ");
+        return describe(changes, "settings of ")
+                + describe(policies, "after the keys, settings of ")
+                + drops.stream()
+                        .map(bucket -> PrintableName.escapeControls(bucket) + " stays dropped\n")
+                        .collect(Collectors.joining());
     }
 
     private static String describe(Map<String, ? extends JsonNode> byBucket, String prefix) {
@@ -153,6 +199,17 @@ final class SettingsRestore {
     }
 
     void executePolicies() {
-        policies.forEach(cluster::patchPolicy);
+        policies.forEach((target, policy) -> {
+            if (cluster.patchPolicy(target, policy) && policy.has("state")) {
+                console.warn("the bucket " + target + " is closed, as the saved one was; to use it, run "
+                        + setState(target, BucketPolicies.OPEN));
+            }
+        });
+        for (String bucket : drops) {
+            // Writing the keys may have taken hours. Only a closed bucket can be dropped.
+            if (mayRetire(bucket) && cluster.patchPolicy(bucket, Json.object().put("state", BucketPolicies.CLOSED))) {
+                cluster.patchPolicy(bucket, Json.object().put("state", BucketPolicies.DROPPED));
+            }
+        }
     }
 }

@@ -88,7 +88,7 @@ public final class Pager {
     }
 
     /** Reads pages until one has an entry, and returns whether one did. */
-    boolean findsKey() {
+    public boolean findsKey() {
         remaining = 1;
         while (hasNext() && next().isEmpty()) {
             // Later partitions may have keys.
