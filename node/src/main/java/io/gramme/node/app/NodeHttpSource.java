@@ -14,6 +14,7 @@ import io.gramme.node.api.http.admin.DrainRoutes;
 import io.gramme.node.api.http.admin.EventRoutes;
 import io.gramme.node.api.http.admin.OperatorRoutes;
 import io.gramme.node.api.http.admin.PlanRoutes;
+import io.gramme.node.api.http.admin.QuotaForecast;
 import io.gramme.node.api.http.admin.RegionRoutes;
 import io.gramme.node.api.http.admin.RepairRoutes;
 import io.gramme.node.api.http.admin.RequestRoutes;
@@ -202,6 +203,7 @@ final class NodeHttpSource implements HttpAssembly.ComponentSource {
     /** Lists the components' admin routes. Register new ones here. */
     @Override
     public List<AdminRoutes> adminRoutes() {
+        UsageRoutes usage = new UsageRoutes(node.shards.usage());
         return List.of(
                 new OperatorRoutes(
                         new OperatorRoutes.Ports(node::engine, node.tasks(), node.control(), worker()), settings),
@@ -211,14 +213,14 @@ final class NodeHttpSource implements HttpAssembly.ComponentSource {
                 new TokenRoutes(node.metadataMaps.tokens(), new SystemRandomness(), views()),
                 new BackupRoutes(BackupWiring.documents(node), node.metadataMaps.backup(), views()),
                 new AuditRoutes(node.audit(), node.control(), node.clock()),
-                new PlanRoutes(node.rebalancer().plans(), views()),
+                new PlanRoutes(node.rebalancer().plans(), new QuotaForecast(usage, peers(), views()), views()),
                 new BootstrapRoutes(node.ringService()),
                 new UpgradeRoutes(node.rebalancer().featureLevels()),
                 new RegionRoutes(node::regionStatus, views()),
                 new TransferRoutes(node.rebalancer()),
                 new RepairRoutes(node.shards.repair(), views()),
                 new ThrottleRoutes(node.shards.repair().budget()),
-                new UsageRoutes(node.shards.usage()),
+                usage,
                 new RequestRoutes(node.requests()));
     }
 

@@ -5,11 +5,14 @@ import io.gramme.node.base.metrics.BucketUsage;
 import io.gramme.node.base.requests.BucketRequests;
 import io.gramme.node.cluster.backup.BackupStatus;
 import io.gramme.node.cluster.buckets.BucketPolicy;
+import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.replication.coordinator.shard.Quotas;
 import io.gramme.node.store.storage.BucketCounts;
 import io.gramme.node.store.storage.BucketSize;
 import io.gramme.node.store.storage.DiskTrend;
 import io.gramme.node.store.storage.StoredUsage;
+import io.gramme.node.store.storage.engine.IndexGroups;
+import io.gramme.ring.Ring;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Collects each bucket's usage of a node. Confined to the control loop. */
@@ -99,6 +104,34 @@ final class NodeUsage implements UsageRoutes.Source {
     @Override
     public BucketPolicy policy(byte[] bucket) {
         return node.buckets().views(0).policy(bucket);
+    }
+
+    @Override
+    public ToDoubleFunction<byte[]> unevenFractions() {
+        int[] partitionsByGroup = new int[IndexGroups.COUNT];
+        ClusterView view = shards.get(0).coordinator().shard().ports.views().current();
+        Ring ring = view.ring();
+        for (int p = 0; ring != null && p < ring.shape().partitions().count(); p++) {
+            partitionsByGroup[IndexGroups.ofPartition(p)] += ring.isOwnerOrTarget(p, view.selfIndex()) ? 1 : 0;
+        }
+        return bucket -> unevenFraction(bucket, partitionsByGroup);
+    }
+
+    /** Sizes are counted by index group. The median group shows how much evenly spread data a partition holds. */
+    private double unevenFraction(byte[] bucket, int[] partitionsByGroup) {
+        long[] bytes = IntStream.range(0, IndexGroups.COUNT)
+                .mapToLong(group -> stored.of(group, bucket).bytes())
+                .toArray();
+        double[] perPartition = IntStream.range(0, IndexGroups.COUNT)
+                .filter(group -> partitionsByGroup[group] > 0)
+                .mapToDouble(group -> (double) bytes[group] / partitionsByGroup[group])
+                .sorted()
+                .toArray();
+        double median = perPartition.length == 0 ? 0 : perPartition[(perPartition.length - 1) / 2];
+        double unevenBytes = IntStream.range(0, IndexGroups.COUNT)
+                .mapToDouble(group -> Math.max(0, bytes[group] - median * partitionsByGroup[group]))
+                .sum();
+        return unevenBytes / Math.max(1, Arrays.stream(bytes).sum());
     }
 
     @Override

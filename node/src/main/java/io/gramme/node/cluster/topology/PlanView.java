@@ -29,7 +29,7 @@ public record PlanView(
         boolean needsAllowFewer,
         List<String> unreplaced) {
     /** Returns a copy with additional warnings. */
-    PlanView withWarnings(List<String> additional) {
+    public PlanView withWarnings(List<String> additional) {
         List<String> all = new ArrayList<>(warnings);
         all.addAll(additional);
         return new PlanView(etag, base, region, edits, cost, diskBytes, List.copyOf(all), needsAllowFewer, unreplaced);

@@ -60,6 +60,12 @@ public final class StoredUsage {
                 .sum();
     }
 
+    /** A bucket's size in one index group. */
+    public synchronized BucketSize of(int group, byte[] bucket) {
+        BucketCounts counts = groups.get(group);
+        return counts == null ? BucketSize.EMPTY : counts.of(ByteBuffer.wrap(bucket));
+    }
+
     /** Whether an index group may have live records of a bucket. */
     public synchronized boolean mayHave(int group, byte[] bucket) {
         BucketCounts counts = groups.get(group);

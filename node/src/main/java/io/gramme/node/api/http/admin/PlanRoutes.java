@@ -37,11 +37,13 @@ public final class PlanRoutes implements AdminRoutes {
     private static final int MAX_DOCUMENT_BYTES = 64 * 1024;
 
     private final PlanService plans;
+    private final QuotaForecast quotas;
     private final ClusterViews views;
 
     /** @param views the control loop's cluster views */
-    public PlanRoutes(PlanService plans, ClusterViews views) {
+    public PlanRoutes(PlanService plans, QuotaForecast quotas, ClusterViews views) {
         this.plans = plans;
+        this.quotas = quotas;
         this.views = views;
     }
 
@@ -239,8 +241,10 @@ public final class PlanRoutes implements AdminRoutes {
 
     private void respond(HttpExchange exchange, PlanResult result) {
         if (result instanceof PlanResult.Staged staged) {
-            exchange.setHeader(HttpHeaders.ETAG, '"' + staged.plan().etag() + '"');
-            exchange.json(200, document(staged.plan()));
+            quotas.collect(staged.plan().cost(), exchange.withErrorResponse(warnings -> {
+                exchange.setHeader(HttpHeaders.ETAG, '"' + staged.plan().etag() + '"');
+                exchange.json(200, document(staged.plan().withWarnings(warnings)));
+            }));
         } else if (result instanceof PlanResult.Decided decided) {
             exchange.json(200, decidedDocument(exchange, decided));
         } else if (result instanceof PlanResult.Failed failed) {

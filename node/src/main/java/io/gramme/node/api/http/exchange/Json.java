@@ -111,6 +111,15 @@ public final class Json {
         return bytes.length > MAX_BODY_BYTES ? null : parse(text.new RangeReader(text.start(), text.end()));
     }
 
+    /** Parses another node's response, whose size the transport has limited. Returns an empty object if it is none. */
+    public static ObjectNode parseResponse(byte[] bytes) {
+        try {
+            return MAPPER.readTree(bytes) instanceof ObjectNode json ? json : object();
+        } catch (IOException e) {
+            return object();
+        }
+    }
+
     static @Nullable JsonNode parse(Reader text) {
         try {
             JsonNode node = TREE_READER.readTree(text);
