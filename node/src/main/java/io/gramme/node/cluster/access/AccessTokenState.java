@@ -11,11 +11,15 @@ public final class AccessTokenState {
     /** Resolution of the last-used time, so that only one request per second writes to it. */
     private static final long LAST_USED_RESOLUTION_MILLIS = 1_000;
 
+    /** Bounds the renewals of leases while a token that has only a byte limit exceeds it. */
+    private static final long DEFAULT_LEASE_REQUESTS_PER_SECOND = 100;
+
     private final AccessTokenSpec spec;
     private final Grant grant;
     private final long expiresMillis;
     private final @Nullable RateLimit requestLimit;
     private final @Nullable RateLimit byteLimit;
+    private final RateLimit leaseLimit;
     private final AtomicLong lastUsedMillis = new AtomicLong();
 
     AccessTokenState(AccessTokenSpec spec, long expiresMillis) {
@@ -24,6 +28,8 @@ public final class AccessTokenState {
         this.expiresMillis = expiresMillis;
         this.requestLimit = spec.requestsPerSecond() == 0 ? null : new RateLimit(spec.requestsPerSecond());
         this.byteLimit = spec.bytesPerSecond() == 0 ? null : new RateLimit(spec.bytesPerSecond());
+        this.leaseLimit =
+                new RateLimit(requestLimit == null ? DEFAULT_LEASE_REQUESTS_PER_SECOND : spec.requestsPerSecond());
     }
 
     public AccessTokenSpec spec() {
@@ -53,6 +59,20 @@ public final class AccessTokenState {
         }
         long waitNanos = byteDelayNanos(nowNanos);
         return waitNanos > 0 || requestLimit == null ? waitNanos : requestLimit.tryAcquire(nowNanos);
+    }
+
+    /**
+     * Admits the renewal or release of a lease that {@link #tryAdmit} has refused, because a lease cannot wait until the
+     * token's debt is paid. The request adds to the debt, so the token's mean rate stays within its limit.
+     *
+     * @return 0 if admitted, otherwise the nanoseconds to wait
+     */
+    public long tryAdmitForLease(long nowNanos) {
+        long waitNanos = leaseLimit.tryAcquire(nowNanos);
+        if (waitNanos == 0 && requestLimit != null) {
+            requestLimit.charge(nowNanos, 1);
+        }
+        return waitNanos;
     }
 
     /** Returns the nanoseconds until the byte rate limit allows more, or 0 if it does now. */

@@ -193,6 +193,9 @@ public final class AccessControl {
 
     private boolean checkRateLimit(HttpExchange exchange, AccessTokenState token) {
         long waitNanos = token.tryAdmit(clock.monotonicNanos(), clock.wallMillis());
+        if (waitNanos > 0 && renewsOrReleasesLease(exchange)) {
+            waitNanos = token.tryAdmitForLease(clock.monotonicNanos());
+        }
         if (waitNanos == 0) {
             return true;
         }
@@ -203,6 +206,11 @@ public final class AccessControl {
                 "rate-limited",
                 "the token " + token.name() + " exceeded its rate limit on this node; retry in " + seconds + " s"));
         return false;
+    }
+
+    private static boolean renewsOrReleasesLease(HttpExchange exchange) {
+        String method = exchange.method().name();
+        return exchange.path().startsWith(KvPath.LOCKS_PREFIX) && (method.equals("PUT") || method.equals("DELETE"));
     }
 
     /** Checks a permission. Returns {@code false} after responding with 403. */
