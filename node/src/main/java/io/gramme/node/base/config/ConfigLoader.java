@@ -43,6 +43,7 @@ public final class ConfigLoader {
         Optional<Secret> previous = secret(values, Schema.PREVIOUS_SECRET, Schema.PREVIOUS_SECRET_FILE);
         List<Token> tokens = tokens(values, layers.tokens());
         List<String> warnings = new ArrayList<>(new CrossChecks(values, !tokens.isEmpty()).run());
+        tokens.forEach(token -> warnings.addAll(Token.patternWarnings(token.name(), token.buckets())));
         warnings.addAll(checkTls(values, sources.now()));
         if (!errors.isEmpty()) {
             sources.file().ifPresent(file -> yaml.reportHiddenCharacters(file.text()));

@@ -272,6 +272,15 @@ public record GrammeConfig(
         public Token(String name, String sha256, List<Permission> permissions, List<String> buckets) {
             this(name, sha256, permissions, buckets, 0, 0, false);
         }
+
+        /** Returns a warning for each of a token's buckets whose name looks like a pattern. Such names are valid. */
+        public static List<String> patternWarnings(String name, List<String> buckets) {
+            return buckets.stream()
+                    .filter(bucket -> bucket.contains("*"))
+                    .map(bucket -> "the token " + name + " permits only a bucket with the exact name " + bucket
+                            + ", because * is not a wildcard; to permit several buckets, list their names")
+                    .toList();
+        }
     }
 
     /** A permission that an access token grants. */

@@ -135,6 +135,15 @@ class ConfigLoaderTest {
     }
 
     @Test
+    void warnsOfATokensBucketThatLooksLikeAPattern() {
+        String text = "auth: {tokens: [{name: app, hash: \"" + HASH + "\", allow: [read], buckets: [a, \"red.*\"]}]}";
+        assertThat(loadValid(text, Map.of(), Map.of()).warnings())
+                .singleElement()
+                .asString()
+                .contains("the token app", "exact name red.*");
+    }
+
+    @Test
     void acceptsSettingsWithoutEffectAndWarnsOnce() {
         Loaded loaded = loadValid(
                 "storage: {groupWindow: 2ms}", Map.of("GRAMME_NODE_WARM_UP", "5m"), Map.of("node.warmUp", "0s"));

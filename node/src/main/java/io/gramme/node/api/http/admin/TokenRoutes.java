@@ -10,6 +10,7 @@ import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.api.http.exchange.RouteTable;
 import io.gramme.node.api.http.exchange.VerbatimJson;
 import io.gramme.node.base.config.GrammeConfig.Permission;
+import io.gramme.node.base.config.GrammeConfig.Token;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.access.AccessTokenEditor;
 import io.gramme.node.cluster.access.AccessTokenEditor.AccessTokenCreator;
@@ -183,7 +184,11 @@ public final class TokenRoutes implements AdminRoutes {
                     if (result instanceof Applied applied) {
                         ObjectNode json = Json.object().put("token", token);
                         describe(json, request.spec(), applied.expiresMillis());
-                        exchange.json(201, putPropagation(json, applied));
+                        ArrayNode notes = putPropagation(json, applied).withArray("notes");
+                        Token.patternWarnings(
+                                        request.spec().name(), request.spec().buckets())
+                                .forEach(notes::add);
+                        exchange.json(201, json);
                     } else {
                         exchange.problem(problem(exchange, result));
                     }
