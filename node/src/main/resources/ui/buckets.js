@@ -155,7 +155,7 @@ function settingFields(bucket) {
           ["", "open"],
           ["closed", "closed: serves no clients"],
         ]),
-        select("protected", "Refuse clear and drop", yesOrNo("no")),
+        select("protected", "Refuse irreversible changes", yesOrNo("no")),
       ],
   ];
 }

@@ -74,7 +74,7 @@ final class AgentFeed implements FeedConnection, FeedSink {
         int shard = target.attempt() % node.loops().size();
         ChangeFormat format = ChangeFormat.ofCluster(ring.shape().cluster(), node::wallMillis, cursors::encode, null);
         server = new Server(node, shard, format, node.wallMillis());
-        FeedRequest request = new FeedRequest(selection, start, HEARTBEAT_MILLIS);
+        FeedRequest request = new FeedRequest(selection, start, HEARTBEAT_MILLIS, "");
         node.loops().get(shard).execute(() -> feed = node.node().feeds(shard).open(request, this));
     }
 

@@ -151,7 +151,7 @@ final class FeedConsumer {
             }
             start = cursor;
         }
-        FeedRequest request = new FeedRequest(behavior.selection(), start, behavior.heartbeatMillis());
+        FeedRequest request = new FeedRequest(behavior.selection(), start, behavior.heartbeatMillis(), "");
         FeedConnection opened = new FeedConnection(
                 this, oracle, node, random.nextInt(node.loops().size()), request);
         connection = opened;

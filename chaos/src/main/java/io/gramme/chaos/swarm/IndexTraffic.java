@@ -107,7 +107,8 @@ final class IndexTraffic {
         IndexSpec spec = new IndexSpec(PagedQuery.bytes(bucket), List.of(fields.split(" ", -1)), extractor);
         String name = pick(NAMES, random);
         ShardIndexes indexes = node.node().indexes(0);
-        Runnable create = () -> indexes.create(name, spec, Deadline.NONE, result -> checkLevel(node, result));
+        Runnable create =
+                () -> indexes.create(name, spec, List.of(), Deadline.NONE, result -> checkLevel(node, result));
         Runnable drop = () -> indexes.drop(spec.bucket(), name, Deadline.NONE, result -> {
             run.coverage.count(CoverageEvent.INDEX_DROPPED);
             if (random.nextInt(3) > 0) {
@@ -299,7 +300,7 @@ final class IndexTraffic {
             int limit = 1 + random.nextInt(settled ? 80 : 12);
             int budgetMillis = settled ? Cluster.BUDGET_MILLIS : Workload.randomTimeoutMillis(random);
             FindRequest request =
-                    new FindRequest(match, position, limit, random.nextInt(3) > 0, r, budgetMillis, "find");
+                    new FindRequest(match, position, limit, random.nextInt(3) > 0, r, budgetMillis, "find", "");
             Consumer<FindResult.Page> pageCheck = check.onRequest(node, request).andThen(this::onPage);
             Call<FindResult> call = node.find(request, result -> {
                 if (result instanceof FindResult.Page page) {

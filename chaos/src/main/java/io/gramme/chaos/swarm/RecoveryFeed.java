@@ -55,7 +55,7 @@ final class RecoveryFeed implements FeedSink {
         close();
         if (!local.isEmpty()) {
             RunningNode node = local.get(random.nextInt(local.size()));
-            FeedRequest request = new FeedRequest(selection, start, HEARTBEAT_MILLIS);
+            FeedRequest request = new FeedRequest(selection, start, HEARTBEAT_MILLIS, "");
             server = node;
             List<Feed> opened = new ArrayList<>();
             node.loops().get(0).execute(() -> opened.add(node.node().feeds(0).open(request, this)));

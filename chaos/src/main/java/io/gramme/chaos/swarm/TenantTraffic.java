@@ -137,7 +137,7 @@ final class TenantTraffic {
 
     private void followBriefly(RunningNode node, String bucket) {
         FeedSelection selection = new FeedSelection(bucket.getBytes(StandardCharsets.UTF_8), new byte[0], 1, 1);
-        FeedRequest request = new FeedRequest(selection, FeedStart.Initial.COPY, HEARTBEAT_MILLIS);
+        FeedRequest request = new FeedRequest(selection, FeedStart.Initial.COPY, HEARTBEAT_MILLIS, "");
         onLoop(node, () -> {
             Feed feed = node.node().feeds(0).open(request, checks.onFeed(node, bucket));
             run.loop.schedule(FEED_NANOS, "tenant", () -> node.loops().get(0).execute(feed::close));

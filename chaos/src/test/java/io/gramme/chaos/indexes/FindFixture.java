@@ -110,7 +110,7 @@ final class FindFixture {
     void define(String... fields) {
         index = new IndexSpec(key("any").bucket(), List.of(fields));
         ShardIndexes.EditResult result = execute(onResult ->
-                node().node().indexes(0).create("i" + Math.abs(index.id()), index, Deadline.NONE, onResult));
+                node().node().indexes(0).create("i" + Math.abs(index.id()), index, List.of(), Deadline.NONE, onResult));
         assertThat(result).isInstanceOf(ShardIndexes.Saved.class);
     }
 
@@ -218,7 +218,7 @@ final class FindFixture {
     }
 
     Call<FindResult> send(Match match, byte[] position, int limit) {
-        return node().find(new FindRequest(match, position, limit, true, r, budgetMillis, "find"), result -> {});
+        return node().find(new FindRequest(match, position, limit, true, r, budgetMillis, "find", ""), result -> {});
     }
 
     FindResult.Page page(Match match, byte[] position, int limit) {

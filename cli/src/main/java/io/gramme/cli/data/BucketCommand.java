@@ -42,7 +42,7 @@ public final class BucketCommand {
                     + " expiryEvents (report expired values promptly in change feeds),"
                     + " readRegions and writeRegions (local, majority or each)."
                     + " Only the cluster's administrator may set quota (such as 10GiB), share (1 to 16; default 4),"
-                    + " state (open or closed) and protected (refuses clear and drop)."
+                    + " state (open or closed) and protected (refuses clears, drops of the bucket or its indexes, and siblings=lww or merge)."
                     + " An empty VALUE resets a setting.";
 
     private final CliContext cli;

@@ -44,6 +44,7 @@ final class NodeMetadataMaps {
                 map(ports, shared, NodeDisk.Cell.INDEXES),
                 replicatorPorts(ports, shared, "indexes"),
                 shared.membership(),
+                bucket -> buckets.views(0).policy(bucket).isProtected(),
                 disk.indexes());
         replicators = List.of(
                 new MetadataReplicator(

@@ -58,7 +58,7 @@ public final class FeedConsumer implements FeedSink {
         int pagesBefore = pages.size();
         failure = null;
         node = process.node;
-        node.control().execute(() -> feed = node.feeds(0).open(new FeedRequest(selection, start, 5_000), this));
+        node.control().execute(() -> feed = node.feeds(0).open(new FeedRequest(selection, start, 5_000, ""), this));
         cluster.runUntil("the first page", () -> pages.size() > pagesBefore || failure != null);
         return this;
     }

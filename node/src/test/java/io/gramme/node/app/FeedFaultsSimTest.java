@@ -405,7 +405,7 @@ class FeedFaultsSimTest {
                 lastCursor.positions(),
                 null,
                 0);
-        FeedRequest request = new FeedRequest(FeedConsumer.WHOLE_BUCKET, aheadCursor, 5_000);
+        FeedRequest request = new FeedRequest(FeedConsumer.WHOLE_BUCKET, aheadCursor, 5_000, "");
         consumer.pages.clear();
 
         node(1).node.control().execute(() -> {

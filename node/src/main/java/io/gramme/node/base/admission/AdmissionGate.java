@@ -78,7 +78,7 @@ public final class AdmissionGate {
 
     public void release(@Nullable BucketShare share) {
         if (share != null) {
-            byBucket.release(share);
+            byBucket.add(share, -1);
         }
     }
 

@@ -344,7 +344,7 @@ final class Schema {
             "limits.feeds",
             ValueTypes.integer(1, 4_096),
             "128",
-            "Maximum number of change feeds that this node serves, including those of near caches. Further feeds get 503 `overloaded`.");
+            "Maximum number of change feeds that this node serves to one access token, including those of near caches. All tokens together can open a quarter more. Further feeds get 503 `overloaded`.");
 
     static final Setting<Integer> OBJECTIVE_AVAILABILITY = add(
             "objectives.availability",

@@ -43,6 +43,9 @@ public interface BucketEditor {
     /** The bucket was dropped, so its settings can no longer change. */
     record Dropped() implements EditResult {}
 
+    /** The bucket is protected, and the described change could not be reversed. */
+    record Protected(String change) implements EditResult {}
+
     /** Returns the buckets that have settings, sorted by name in unsigned byte order. */
     List<Entry> list();
 

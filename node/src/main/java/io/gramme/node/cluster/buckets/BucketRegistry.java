@@ -171,6 +171,15 @@ public final class BucketRegistry {
         long timestamp = map.nextTimestamp();
         BucketEntry after = before.assign(timestamped, requested, timestamp)
                 .with(before.policy().assign(edit.policy(), timestamp));
+        // One edit may choose the setting and protect the bucket, or lift the protection and choose it.
+        if (setsSiblings
+                && requested.siblings() != Siblings.KEEP
+                && before.policy().effective().isProtected()
+                && after.policy().effective().isProtected()) {
+            onEdited.accept(new BucketEditor.Protected(
+                    "siblings=" + BucketRules.lowerCaseName(requested.siblings()) + ", which hides siblings for good"));
+            return;
+        }
         SortedMap<BucketName, BucketEntry> edited = map.copy();
         edited.put(name, after);
         map.edit(

@@ -2,6 +2,7 @@ package io.gramme.node.cluster.indexes;
 
 import io.gramme.gossip.Announcement;
 import io.gramme.node.base.admission.Deadline;
+import io.gramme.node.base.admission.FairSlots;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.cluster.indexes.ShardIndexes.DiskFull;
 import io.gramme.node.cluster.indexes.ShardIndexes.EditResult;
@@ -36,13 +37,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IndexRegistry {
     static final int MAX_PER_BUCKET = 8;
-    static final int MAX_INDEXES = 256;
+
+    /** What a token for the largest number of buckets can define, and a reserve for the other tokens. */
+    static final long MAX_INDEXES = FairSlots.withReserve(256);
 
     /** The gossip announcement kind. Must never change. */
     private static final int ANNOUNCEMENT_KIND = 3;
 
     private final List<SerialExecutor> loops;
     private final Membership membership;
+    private final Predicate<byte[]> isProtected;
     private final List<ShardIndexes> shards;
     private final IndexRules rules = new IndexRules(this::publish);
     private final MetadataMap<IndexName, Definition> map;
@@ -51,14 +55,19 @@ public final class IndexRegistry {
     private Predicate<byte[]> isDropped = bucket -> false;
     private boolean stopped;
 
-    /** @param stored the cell's contents at startup */
+    /**
+     * @param isProtected tests a bucket's name, on the control loop
+     * @param stored the cell's contents at startup
+     */
     public IndexRegistry(
             MetadataMap.Ports ports,
             MetadataReplicator.Ports replicatorPorts,
             Membership membership,
+            Predicate<byte[]> isProtected,
             Optional<byte[]> stored) {
         this.loops = ports.loops();
         this.membership = membership;
+        this.isProtected = isProtected;
         this.map = new MetadataMap<>(ports, rules, stored.or(() -> Optional.of(rules.encode(new TreeMap<>()))));
         this.shards = loops.stream().map(loop -> new ShardIndexes(this, loop)).toList();
         shards.forEach(shard -> shard.update(map.entries()));
@@ -147,8 +156,15 @@ public final class IndexRegistry {
     /**
      * Defines an index, or drops it if {@code requested} is {@code null}. The peers' copies are merged first, so that the
      * checks see their definitions, and the timestamp exceeds theirs even after a clock was ahead.
+     *
+     * @param tokenBuckets see {@link ShardIndexes#create}
      */
-    void edit(IndexName name, @Nullable IndexSpec requested, Deadline deadline, Consumer<EditResult> onEdited) {
+    void edit(
+            IndexName name,
+            @Nullable IndexSpec requested,
+            List<byte[]> tokenBuckets,
+            Deadline deadline,
+            Consumer<EditResult> onEdited) {
         Ring ring = membership.ring();
         FeatureLevel level = ring == null ? FeatureLevel.FIRST : ring.level();
         if (!level.allows(FeatureLevel.INDEXES)) {
@@ -160,7 +176,8 @@ public final class IndexRegistry {
         }
         map.exchange(exchange -> {
             IndexSpec spec = requested == null ? null : withUsableExtractor(name, requested, level);
-            EditResult refusal = exchange.diskFull() ? new DiskFull() : refusal(name, spec, exchange.pending());
+            EditResult refusal =
+                    exchange.diskFull() ? new DiskFull() : refusal(name, spec, tokenBuckets, exchange.pending());
             if (refusal == null) {
                 save(name, spec, deadline, onEdited);
             } else {
@@ -191,10 +208,13 @@ public final class IndexRegistry {
                 : requested;
     }
 
-    private @Nullable EditResult refusal(IndexName name, @Nullable IndexSpec spec, List<String> pending) {
+    private @Nullable EditResult refusal(
+            IndexName name, @Nullable IndexSpec spec, List<byte[]> tokenBuckets, List<String> pending) {
         IndexSpec current = specOf(name);
-        if (spec == null) {
-            return current == null ? new NoSuchIndex() : null;
+        if (spec == null && current == null) {
+            return new NoSuchIndex();
+        } else if (spec == null) {
+            return isProtected.test(name.bucket()) ? new ShardIndexes.Protected() : null;
         } else if (current != null) {
             String letterCase = current.ignoresCase() ? ", and ignores letter case" : ", and respects letter case";
             return current.equals(spec)
@@ -208,19 +228,26 @@ public final class IndexRegistry {
         List<IndexName> defined = map.entries().keySet().stream()
                 .filter(key -> specOf(key) != null)
                 .toList();
-        if (defined.stream()
-                        .filter(key -> Arrays.equals(key.bucket(), name.bucket()))
-                        .count()
-                >= MAX_PER_BUCKET) {
+        long tokenIndexes = countIn(tokenBuckets, defined);
+        if (countIn(List.of(name.bucket()), defined) >= MAX_PER_BUCKET) {
             return new Refused("a bucket can have at most " + MAX_PER_BUCKET + " indexes; drop one first");
         } else if (defined.size() >= MAX_INDEXES) {
             return new Refused("a cluster can have at most " + MAX_INDEXES + " indexes; drop one first");
+        } else if (!FairSlots.allowsCaller(tokenIndexes, MAX_INDEXES - defined.size())) {
+            return new Refused("the token's buckets have " + tokenIndexes + " indexes, which is their share of the"
+                    + " cluster's " + MAX_INDEXES + "; drop one first, or have the cluster's administrator create it");
         } else if (isNewName && map.entries().size() >= IndexRules.MAX_ENTRIES && !pending.isEmpty()) {
             // The new name displaces a drop marker, without which an absent node would bring its index back.
             return new Refused(IndexRules.MAX_ENTRIES + " index names have been used, so a new one needs all nodes; "
                     + String.join(", ", pending) + " did not respond. Retry later, or reuse a dropped index's name");
         }
         return null;
+    }
+
+    private static long countIn(List<byte[]> buckets, List<IndexName> indexes) {
+        return indexes.stream()
+                .filter(index -> buckets.stream().anyMatch(bucket -> Arrays.equals(bucket, index.bucket())))
+                .count();
     }
 
     /** A repeated creation gets a new timestamp too, so that it supersedes an earlier drop beyond a network partition. */

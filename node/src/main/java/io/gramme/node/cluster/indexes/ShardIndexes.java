@@ -47,6 +47,9 @@ public final class ShardIndexes {
     /** No node that responded has the index to drop. */
     public record NoSuchIndex() implements EditResult {}
 
+    /** The index was not dropped, because its bucket is protected. */
+    public record Protected() implements EditResult {}
+
     /** This node's disk is full. The edit may take effect once space is available. */
     public record DiskFull() implements EditResult {}
 
@@ -100,19 +103,29 @@ public final class ShardIndexes {
                 : byBucket.getOrDefault(ByteBuffer.wrap(bucket), Collections.emptySortedMap());
     }
 
-    /** @throws IllegalArgumentException if the {@linkplain IndexName name} is invalid */
-    public void create(String name, IndexSpec spec, Deadline deadline, Consumer<EditResult> onEdited) {
-        edit(new IndexName(spec.bucket(), name), spec, deadline, onEdited);
+    /**
+     * @param tokenBuckets the buckets to which the caller's token is restricted, whose indexes must together stay within
+     *     one share of the cluster's limit; empty for the cluster's administrator
+     * @throws IllegalArgumentException if the {@linkplain IndexName name} is invalid
+     */
+    public void create(
+            String name, IndexSpec spec, List<byte[]> tokenBuckets, Deadline deadline, Consumer<EditResult> onEdited) {
+        edit(new IndexName(spec.bucket(), name), spec, tokenBuckets, deadline, onEdited);
     }
 
     /** @throws IllegalArgumentException if the {@linkplain IndexName name} is invalid */
     public void drop(byte[] bucket, String name, Deadline deadline, Consumer<EditResult> onEdited) {
-        edit(new IndexName(bucket.clone(), name), null, deadline, onEdited);
+        edit(new IndexName(bucket.clone(), name), null, List.of(), deadline, onEdited);
     }
 
-    private void edit(IndexName name, @Nullable IndexSpec spec, Deadline deadline, Consumer<EditResult> onEdited) {
+    private void edit(
+            IndexName name,
+            @Nullable IndexSpec spec,
+            List<byte[]> tokenBuckets,
+            Deadline deadline,
+            Consumer<EditResult> onEdited) {
         registry.control()
-                .execute(() ->
-                        registry.edit(name, spec, deadline, result -> loop.execute(() -> onEdited.accept(result))));
+                .execute(() -> registry.edit(
+                        name, spec, tokenBuckets, deadline, result -> loop.execute(() -> onEdited.accept(result))));
     }
 }

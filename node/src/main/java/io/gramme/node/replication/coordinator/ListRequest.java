@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     owners and regions of that quorum, and includes {@linkplain ListResult.ListedKey#isDeleted deleted keys} that
  *     some of them still hold
  * @param memory counts the page's values, and those read ahead; {@link Coordinator#list} sets and releases it
+ * @param caller the client in whose share of the slots the list counts, or an empty string for a node
  */
 public record ListRequest(
         Selection selection,
@@ -28,11 +29,12 @@ public record ListRequest(
         String requestId,
         RequestTimeline timeline,
         WriteRequest.@Nullable Options clearOptions,
-        MemoryHold memory) {
+        MemoryHold memory,
+        String caller) {
     /** The R that denotes a majority of each replica set, whatever its size and the PR of the bucket or node. */
     public static final int MAJORITY = -1;
 
-    /** Creates a request that is not part of a clear. */
+    /** Creates a node's own request, which is not part of a clear. */
     public ListRequest(
             Selection selection,
             ListPosition from,
@@ -42,7 +44,7 @@ public record ListRequest(
             int budgetMillis,
             String requestId,
             RequestTimeline timeline) {
-        this(selection, from, limit, detail, r, budgetMillis, requestId, timeline, null, MemoryHold.untracked());
+        this(selection, from, limit, detail, r, budgetMillis, requestId, timeline, null, MemoryHold.untracked(), "");
     }
 
     /** What a page holds for each key. */
@@ -66,7 +68,8 @@ public record ListRequest(
                 requestId,
                 new RequestTimeline(),
                 clearOptions,
-                memory);
+                memory,
+                caller);
     }
 
     public boolean needsMajority() {
@@ -79,16 +82,22 @@ public record ListRequest(
     }
 
     public ListRequest withBudget(int millis) {
-        return new ListRequest(selection, from, limit, detail, r, millis, requestId, timeline, clearOptions, memory);
+        return new ListRequest(
+                selection, from, limit, detail, r, millis, requestId, timeline, clearOptions, memory, caller);
     }
 
     public ListRequest withMemory(MemoryHold hold) {
         return new ListRequest(
-                selection, from, limit, detail, r, budgetMillis, requestId, timeline, clearOptions, hold);
+                selection, from, limit, detail, r, budgetMillis, requestId, timeline, clearOptions, hold, caller);
+    }
+
+    public ListRequest withCaller(String name) {
+        return new ListRequest(
+                selection, from, limit, detail, r, budgetMillis, requestId, timeline, clearOptions, memory, name);
     }
 
     public ListRequest forClear(WriteRequest.Options deleteOptions) {
         return new ListRequest(
-                selection, from, limit, detail, r, budgetMillis, requestId, timeline, deleteOptions, memory);
+                selection, from, limit, detail, r, budgetMillis, requestId, timeline, deleteOptions, memory, caller);
     }
 }

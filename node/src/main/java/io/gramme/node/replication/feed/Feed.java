@@ -233,6 +233,10 @@ public final class Feed {
         return request.selection();
     }
 
+    String caller() {
+        return request.caller();
+    }
+
     KeyReads reads() {
         return reads;
     }

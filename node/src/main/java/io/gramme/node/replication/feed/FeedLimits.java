@@ -30,9 +30,10 @@ final class FeedLimits {
     }
 
     /** Takes a slot, or returns the refusal. */
-    synchronized @Nullable RequestFailure open(FeedSelection selection, BucketShare share, AdmissionGate gate) {
+    synchronized @Nullable RequestFailure open(
+            FeedSelection selection, BucketShare share, String caller, AdmissionGate gate) {
         FairSlots slots = selection.isCluster() ? backupSlots : bucketSlots;
-        if (slots.tryAcquire(share)) {
+        if (slots.tryAcquire(share, caller)) {
             open.incrementAndGet();
             return null;
         }
@@ -40,8 +41,8 @@ final class FeedLimits {
                 slots, selection.isCluster() ? "feeds of backups" : "feeds (limits.feeds is " + limit + ")", gate);
     }
 
-    synchronized void onClosed(FeedSelection selection, BucketShare share) {
-        (selection.isCluster() ? backupSlots : bucketSlots).release(share);
+    synchronized void onClosed(FeedSelection selection, BucketShare share, String caller) {
+        (selection.isCluster() ? backupSlots : bucketSlots).release(share, caller);
         open.decrementAndGet();
     }
 

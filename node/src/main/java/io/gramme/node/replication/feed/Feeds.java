@@ -47,7 +47,11 @@ public final class Feeds {
         RequestFailure refusal = refusal(ring, request);
         if (refusal == null) {
             refusal = ports.limits()
-                    .open(request.selection(), shareOf(feed), ports.shard().gate());
+                    .open(
+                            request.selection(),
+                            shareOf(feed),
+                            request.caller(),
+                            ports.shard().gate());
         }
         if (refusal != null) {
             feed.fail(refusal);
@@ -147,7 +151,7 @@ public final class Feeds {
 
     private void onClosed(Feed feed) {
         if (open.remove(feed)) {
-            ports.limits().onClosed(feed.selection(), shareOf(feed));
+            ports.limits().onClosed(feed.selection(), shareOf(feed), feed.caller());
             ports.metrics().closed();
         }
     }

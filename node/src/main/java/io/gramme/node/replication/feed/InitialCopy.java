@@ -67,7 +67,7 @@ final class InitialCopy {
                 BUDGET_MILLIS,
                 "feed",
                 new RequestTimeline());
-        ports.coordinator().list(request, result -> onListed(result, partitions));
+        ports.coordinator().list(request.withCaller(feed.caller()), result -> onListed(result, partitions));
     }
 
     private void onListed(ListResult result, Partitions partitions) {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param values whether the rows carry their siblings and contexts
  * @param r the owners that must respond for each partition and key, or {@code null} for the default
  * @param budgetMillis the remaining time; the page is cut short well before it runs out
+ * @param caller the client in whose share of the slots the find counts
  */
 @SuppressWarnings("ArrayRecordComponent") // requests are never compared
 public record FindRequest(
@@ -20,4 +21,5 @@ public record FindRequest(
         boolean values,
         @Nullable Integer r,
         int budgetMillis,
-        String requestId) {}
+        String requestId,
+        String caller) {}

@@ -43,8 +43,10 @@ public final class Finds {
 
     private final FairSlots admitted = new FairSlots(MAX_RUNNING + MAX_WAITING);
     private final FairSlots running = new FairSlots(MAX_RUNNING);
-    private final Map<FindOperation, BucketShare> waiting = new LinkedHashMap<>();
+    private final Map<FindOperation, Claim> waiting = new LinkedHashMap<>();
     private boolean starting;
+
+    private record Claim(BucketShare share, String caller) {}
 
     /**
      * Starts serving peers. Call before anything runs.
@@ -69,19 +71,19 @@ public final class Finds {
         };
         BucketShare share = shard.ports.buckets().share(request.match().index().bucket());
         RequestFailure refusal = refusal(request);
-        if (refusal != null || !admitted.tryAcquire(share)) {
+        if (refusal != null || !admitted.tryAcquire(share, request.caller())) {
             onEnd.accept(refusal != null ? refusal : BucketRefusals.noSlot(admitted, "finds", shard.ports.gate()));
             return;
         }
         FindOperation operation = new FindOperation(shard, scanner, coordinator, request, result -> {
-            admitted.release(share);
+            admitted.release(share, request.caller());
             if (!waiting.keySet().removeIf(FindOperation::isFinished)) {
-                running.release(share);
+                running.release(share, request.caller());
             }
             onEnd.accept(result);
             startWaiting();
         });
-        waiting.put(operation, share);
+        waiting.put(operation, new Claim(share, request.caller()));
         shard.timer.add(operation);
         startWaiting();
     }
@@ -102,10 +104,10 @@ public final class Finds {
         return admitted.holders() + running.holders();
     }
 
-    /** Gives a slot to the oldest find whose bucket has not used up its share. */
+    /** Gives a slot to the oldest find whose bucket and caller have not used up their shares. */
     private @Nullable FindOperation takeNext() {
-        for (Map.Entry<FindOperation, BucketShare> entry : waiting.entrySet()) {
-            if (running.tryAcquire(entry.getValue())) {
+        for (Map.Entry<FindOperation, Claim> entry : waiting.entrySet()) {
+            if (running.tryAcquire(entry.getValue().share, entry.getValue().caller)) {
                 FindOperation next = entry.getKey();
                 waiting.remove(next);
                 return next;

@@ -126,14 +126,14 @@ class IndexRouteTest {
     @Test
     void limitsTheIndexesOfABucketAndOfTheCluster() {
         SimHttpClient client = client(oneNode(), 0);
-        for (int i = 0; i < 256; i++) {
+        for (int i = 0; i < 320; i++) {
             client.expect(201, "PUT /v1/indexes/b" + i / 8 + "/i" + i % 8 + CITY);
             if (i == 7) {
                 assertThat(client.expect(409, "PUT /v1/indexes/b0/more" + CITY).text())
                         .contains("at most 8 indexes");
             }
         }
-        assertThat(client.expect(409, "PUT /v1/indexes/other/i" + CITY).text()).contains("at most 256 indexes");
+        assertThat(client.expect(409, "PUT /v1/indexes/other/i" + CITY).text()).contains("at most 320 indexes");
         client.expect(200, "PUT /v1/indexes/b0/i0" + CITY);
         client.expect(200, "DELETE /v1/indexes/b0/i0");
         client.expect(201, "PUT /v1/indexes/other/i" + CITY);

@@ -65,8 +65,8 @@ class RowPageTest {
         int limit = 1 + random.nextInt(5);
         byte[] scannedTo = range.after(entry(match, scanned.get(scanned.size() - 1)));
 
-        RowPage page = new RowPage(
-                new FindRequest(match, range.before(entry(match, scanned.get(0))), limit, true, null, 1_000, "find"));
+        RowPage page = new RowPage(new FindRequest(
+                match, range.before(entry(match, scanned.get(0))), limit, true, null, 1_000, "find", ""));
         for (int row : candidates) {
             page.add(key(row), view(current.get(row % KEYS)), scannedTo);
             page.advanceTo(range.after(entry(match, row)));
@@ -104,7 +104,7 @@ class RowPageTest {
     @Test
     void largeValuesFillAPageBeforeItsLimit() {
         Match match = new Match(INDEX, List.of(), Match.Range.ANY, false);
-        RowPage page = new RowPage(new FindRequest(match, null, 1_000, true, null, 1_000, "find"));
+        RowPage page = new RowPage(new FindRequest(match, null, 1_000, true, null, 1_000, "find", ""));
 
         page.add(key(0), largeView(), match.upperBound());
         page.add(key(1), largeView(), match.upperBound());
@@ -118,7 +118,7 @@ class RowPageTest {
     @Test
     void leavesTheRowsBeyondItsBytesToTheNextPage() {
         Match match = new Match(INDEX, List.of(), Match.Range.ANY, false);
-        RowPage page = new RowPage(new FindRequest(match, null, 1_000, true, null, 1_000, "find"));
+        RowPage page = new RowPage(new FindRequest(match, null, 1_000, true, null, 1_000, "find", ""));
 
         for (int n : List.of(4, 3, 0, 2, 1, 5)) {
             page.add(key(n), largeView(), match.upperBound());

@@ -175,6 +175,8 @@ public final class BucketRoutes {
             return Problem.late(exchange.deadline());
         } else if (result instanceof BucketEditor.Dropped) {
             return Problem.of(BucketRefusals.dropped());
+        } else if (result instanceof BucketEditor.Protected refused) {
+            return protectedAgainst(refused.change());
         } else if (result instanceof BucketEditor.NeedsUpgrade needsUpgrade) {
             return Problem.of(409, "older-members", needsUpgrade.reason());
         }
@@ -184,6 +186,13 @@ public final class BucketRoutes {
                         507,
                         "disk-full",
                         "this node's disk is full: the change is pending and takes effect once space is available");
+    }
+
+    static Problem protectedAgainst(String change) {
+        return Problem.of(
+                403,
+                "bucket-protected",
+                "the bucket is protected against " + change + "; the cluster's administrator can set protected=false");
     }
 
     private static void putPendingNodes(HttpExchange exchange, BucketEditor.Saved saved) {

@@ -103,7 +103,7 @@ public final class ChangeRoutes {
                     : ChangeFormat.ofBucket(services.responses(), exchange.encoding(), cursors::encode, accept);
             int heartbeatMillis = heartbeat == null ? DEFAULT_HEARTBEAT_MILLIS : heartbeat.intValue();
             new ChangeResponse(services, exchange, format, follow)
-                    .open(feeds, new FeedRequest(selection, start, heartbeatMillis));
+                    .open(feeds, new FeedRequest(selection, start, heartbeatMillis, exchange.callerName()));
         }
     }
 

@@ -85,7 +85,7 @@ public final class FindRoutes {
         }
         Query query = new Query(exchange.query(), PARAMETERS);
         exchange.selectEncoding(query);
-        FindRequest request = parse(query, index, exchange.requestId());
+        FindRequest request = parse(query, index, exchange);
         String condition = encode(query, FindCondition.PARAMETERS);
         if (condition.length() > MAX_CONDITION_BYTES) {
             exchange.problem(Problem.of(
@@ -111,7 +111,7 @@ public final class FindRoutes {
     }
 
     /** Records any error in the query. Returns {@code null} if the condition is invalid. */
-    private @Nullable FindRequest parse(Query query, IndexSpec index, String requestId) {
+    private @Nullable FindRequest parse(Query query, IndexSpec index, HttpExchange exchange) {
         Match match = FindCondition.parse(query, index);
         if (match == null) {
             return null;
@@ -130,7 +130,8 @@ public final class FindRoutes {
                 !query.has("values") || query.flag("values"),
                 query.number("r", 1, DataServices.MAX_QUORUM),
                 services.budgetMillis(query),
-                requestId);
+                exchange.requestId(),
+                exchange.callerName());
     }
 
     /** Returns those of the parameters that the query has, each followed by an ampersand. */

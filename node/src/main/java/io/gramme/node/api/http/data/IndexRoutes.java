@@ -146,7 +146,8 @@ public final class IndexRoutes {
             exchange.problem(Problem.invalidParameter(String.valueOf(e.getMessage())));
             return;
         }
-        indexes.create(index.name(), spec, exchange.deadline(), exchange.withErrorResponse(result -> {
+        List<byte[]> tokenBuckets = exchange.grant().buckets();
+        indexes.create(index.name(), spec, tokenBuckets, exchange.deadline(), exchange.withErrorResponse(result -> {
             if (result instanceof ShardIndexes.Saved saved) {
                 IndexSpec defined = Objects.requireNonNull(saved.spec());
                 status(index.name(), defined, saved.pending(), exchange.withErrorResponse(status -> {
@@ -211,6 +212,8 @@ public final class IndexRoutes {
             return Problem.of(409, "older-members", needsUpgrade.reason());
         } else if (result instanceof ShardIndexes.Refused refused) {
             return Problem.of(409, "conflict", refused.reason()).withCode("index-definition");
+        } else if (result instanceof ShardIndexes.Protected) {
+            return BucketRoutes.protectedAgainst("the drop of an index");
         } else if (result instanceof ShardIndexes.NoSuchIndex) {
             return noSuchIndex(indexes, index.bucket(), index.name());
         }

@@ -105,6 +105,7 @@ record PageParameters(
     /** The request for the first page. */
     ListRequest request(HttpExchange exchange, int defaultLimit, Detail detail, RequestTimeline phases) {
         int pageLimit = limit == null ? defaultLimit : limit;
-        return new ListRequest(selection, from, pageLimit, detail, r, budgetMillis, exchange.requestId(), phases);
+        return new ListRequest(selection, from, pageLimit, detail, r, budgetMillis, exchange.requestId(), phases)
+                .withCaller(exchange.callerName());
     }
 }

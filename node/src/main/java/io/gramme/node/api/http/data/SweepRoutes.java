@@ -94,10 +94,7 @@ public final class SweepRoutes {
             return;
         }
         if (services.buckets().policy(request.selection().bucket()).isProtected()) {
-            exchange.problem(Problem.of(
-                    403,
-                    "bucket-protected",
-                    "the bucket is protected against clear; the cluster's administrator can set protected=false"));
+            exchange.problem(BucketRoutes.protectedAgainst("clear"));
         } else {
             WriteRequest.Options options = new WriteRequest.Options(w, null, Preconditions.NONE, false, regions);
             Sweep.clear(ports, request, options, exchange.deadline(), responder(exchange, request, step -> {

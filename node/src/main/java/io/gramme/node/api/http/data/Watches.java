@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Watches {
     /**
-     * The maximum number of concurrent watches per event loop, of which a bucket that is alone gets 1,024. Watches
-     * beyond a bucket's share are served as plain reads.
+     * The maximum number of one caller's concurrent watches per event loop, of which a bucket that is alone gets 1,024.
+     * Watches beyond a share are served as plain reads.
      */
     static final int MAX_WATCHES = 1_280;
     /** The longest wait; shorter than the idle timeout of connections. */
@@ -83,16 +83,16 @@ public final class Watches {
     @Nullable
     Watch register(HttpExchange exchange, Key key) {
         int seconds = waitSeconds(exchange);
-        return seconds == 0 || !hasRoom(key) ? null : new Watch(exchange, key, seconds);
+        return seconds == 0 || !hasRoom(exchange, key) ? null : new Watch(exchange, key, seconds);
     }
 
     /** Registers a request for the queue of a lock. At the limit, its wait is over at once. */
     Watch registerWaiter(HttpExchange exchange, Key key) {
-        return new Watch(exchange, key, hasRoom(key) ? parseWaitSeconds(exchange.header("Prefer")) : 0);
+        return new Watch(exchange, key, hasRoom(exchange, key) ? parseWaitSeconds(exchange.header("Prefer")) : 0);
     }
 
-    private boolean hasRoom(Key key) {
-        return slots.hasRoom(services.buckets().share(key.bucket()));
+    private boolean hasRoom(HttpExchange exchange, Key key) {
+        return slots.hasRoom(services.buckets().share(key.bucket()), exchange.callerName());
     }
 
     /** One waiting request. It alternates between a step, such as a read, and a sleep. */
@@ -101,6 +101,8 @@ public final class Watches {
         private final int seconds;
         private final long deadlineMillis;
         private final BucketShare share;
+        private final String caller;
+        private final boolean hasSlot;
         private final @Nullable KeyWait wait;
         private Runnable step = () -> {};
         private @Nullable ClusterView viewAtStep;
@@ -119,8 +121,9 @@ public final class Watches {
             this.deadlineMillis = services.clock().monotonicMillis() + seconds * 1_000L;
             this.wait = services.coordinator().openWait(key, this::onWake);
             this.share = services.buckets().share(key.bucket());
-            if (seconds > 0) {
-                slots.add(share, 1);
+            this.caller = exchange.callerName();
+            this.hasSlot = seconds > 0 && slots.tryAcquire(share, caller);
+            if (hasSlot) {
                 exchange.setHeader(PREFERENCE_APPLIED, "wait=" + seconds);
             }
             exchange.onDisconnect(this::close);
@@ -229,7 +232,9 @@ public final class Watches {
             }
             closed = true;
             exchange.suggestSince(0);
-            slots.add(share, seconds > 0 ? -1 : 0);
+            if (hasSlot) {
+                slots.release(share, caller);
+            }
             if (timer != null) {
                 timer.cancel();
                 timer = null;

@@ -60,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  * RequestHandler} for its type. Requests arrive through {@link Coordinators}. Confined to the shard's event loop.
  */
 public final class ShardCoordinator {
-    /** Maximum concurrent listings per shard, because each one sends many requests. */
+    /** Maximum concurrent listings per shard and caller, because each one sends many requests. */
     private static final int MAX_LISTINGS = 16;
 
     private final Shard shard;
@@ -163,11 +163,11 @@ public final class ShardCoordinator {
             strongListHandler.accept(request, onResult);
         } else if (shard.ports.gate().isDraining()) {
             onResult.accept(admission.rejectionFailure());
-        } else if (!listings.tryAcquire(share)) {
+        } else if (!listings.tryAcquire(share, request.caller())) {
             onResult.accept(BucketRefusals.noSlot(listings, "lists", shard.ports.gate()));
         } else {
             BucketListing.start(shard, otherShards, ring, request, result -> {
-                listings.release(share);
+                listings.release(share, request.caller());
                 onResult.accept(result);
             });
         }
