@@ -7,9 +7,9 @@ import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.BucketPolicies;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
-import io.gramme.cli.api.ClusterStatus;
 import io.gramme.cli.api.Member;
 import io.gramme.cli.api.NodeUsage;
+import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.data.JsonNames;
@@ -38,21 +38,16 @@ final class RegionUsage {
      */
     static ObjectNode fetch(CliContext cli, @Nullable String bucket) {
         AdminClient admin = AdminClient.of(cli);
-        ClusterStatus cluster = admin.fetchStatus();
-        String region = cluster.members().stream()
-                .filter(member -> member.name().equals(cluster.node()))
-                .map(Member::region)
-                .findFirst()
-                .orElse("");
-        List<Member> members = Member.sortedByName(cluster.members()).stream()
-                .filter(member -> member.region().equals(region))
-                .toList();
+        // Unlike the cluster's status, the ring is readable with a token that is restricted to buckets.
+        JsonNode ring = admin.fetch("/v1/ring");
+        List<Member> members = Member.sortedByName(Json.list(ring.path("members"), Member::of));
+        String region = ring.at("/members/0/region").asText("default");
         List<NodeUsage> usages = NodeUsage.collect(admin, members, bucket, cli.timeoutOr(TIMEOUT));
         if (usages.stream().allMatch(NodeUsage::isSilent)) {
-            throw explainSilence(admin.get(NodeUsage.ROUTE));
+            throw explainSilence(admin.get(NodeUsage.ROUTE + new QueryStringBuilder().add("bucket", bucket)));
         }
-        ObjectNode document = Json.object().put("region", region.isEmpty() ? "default" : region);
-        return document.setAll(sum(usages, Math.max(1, Math.min(cluster.n(), members.size()))));
+        ObjectNode document = Json.object().put("region", region);
+        return document.setAll(sum(usages, Math.max(1, Math.min(ring.path("n").asInt(), members.size()))));
     }
 
     private static CommandFailure explainSilence(CliResponse response) {
