@@ -176,7 +176,8 @@ public final class AdminApi {
     /**
      * Authorizes a request. Health, version, the API description and the console's files are public, for load balancers
      * and browsers. Metrics accept any access token. Routes under {@code /v1/admin} need read or admin permission for
-     * all buckets. Logs and thread dumps need admin permission, and the backup agent's routes backup permission.
+     * all buckets, except for the usage of a token's own buckets. Logs and thread dumps need admin permission, and the
+     * backup agent's routes backup permission.
      */
     private boolean authorize(HttpExchange exchange) {
         String path = exchange.path();
@@ -190,6 +191,8 @@ public final class AdminApi {
         boolean isRead = exchange.isHead() || exchange.method().name().equals("GET");
         if (BackupRoutes.AGENT_PATHS.contains(path)) {
             return AccessControl.permits(exchange, Permission.BACKUP, null);
+        } else if (isRead && path.equals(UsageRoutes.PATH)) {
+            return UsageRoutes.permits(exchange);
         }
         if (isRead
                 && BackupRoutes.READABLE_PATHS.contains(path)

@@ -220,7 +220,11 @@ public final class AdminForwarder {
             exchange.setHeader(
                     HttpHeaders.LOCATION, location + (location.contains("?") ? "&" : "?") + "node=" + target.name());
         }
-        exchange.send(head.status(), reply.body().length == 0 ? null : reply.body());
+        boolean hasOtherBuckets = head.status() == 200
+                && exchange.path().equals(UsageRoutes.PATH)
+                && !exchange.grant().allows(Permission.READ, null);
+        byte[] body = hasOtherBuckets ? UsageRoutes.retainReadable(reply.body(), exchange.grant()) : reply.body();
+        exchange.send(head.status(), body.length == 0 ? null : body);
     }
 
     private Problem olderReleaseProblem(Target target) {
