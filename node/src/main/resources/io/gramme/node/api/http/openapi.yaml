@@ -917,7 +917,7 @@ paths:
         with `Pragma: no-cache`.
 
         If the connection ends or the problem has the status 503, reconnect with the last cursor, preferably to another node.
-        After 410 `cursor-too-old`, start again with `from=start`. A node serves at most `limits.feeds` feeds.
+        After 410 `cursor-too-old`, start again with `from=start`. A node serves at most `limits.feeds` feeds to one access token.
 
         The feed pauses while the connection has 8 MiB unsent, or less if the node has several slow consumers. The node closes
         the connection after two minutes without progress. The access token needs the read permission, and the feed ends with
@@ -1682,7 +1682,7 @@ paths:
     delete:
       tags: [indexes]
       operationId: dropIndex
-      summary: Drops an index. Keys are not affected.
+      summary: Drops an index, unless its bucket is protected. Keys are not affected.
       responses:
         "200":
           description: The index is dropped. The nodes in `pendingNodes` drop it when they are reachable again.
@@ -2283,6 +2283,7 @@ paths:
       tags: [operations]
       operationId: usage
       summary: Reports what each bucket with records, requests or settings uses of this node, and how fast the node's disk fills.
+      description: An access token that is restricted to buckets needs the read permission, and sees only those buckets.
       parameters:
         - {name: bucket, in: query, schema: {type: string}, description: Reports only this bucket.}
       responses: {"200": {description: One entry per bucket., content: {application/json: {schema: {$ref: "#/components/schemas/Usage"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
@@ -3020,7 +3021,7 @@ components:
         quota: {type: [integer, "null"], description: "The limit on one uncompressed copy of the bucket's records, in bytes. A request may also give a size such as `10GiB`."}
         share: {type: [integer, "null"], minimum: 1, maximum: 16, description: "The bucket's weight when several compete for a node's slots and memory. Unset means 4."}
         state: {type: [string, "null"], enum: [open, closed, dropped, null], description: "Unset means `open`. A closed bucket serves no clients until it is opened again; `dropped` is final."}
-        protected: {type: [boolean, "null"], description: "Whether clears and a drop are refused, also the clear of a collection. Keys can still be deleted."}
+        protected: {type: [boolean, "null"], description: "Whether irreversible changes get 403 `bucket-protected`: clears, also of a collection, the drop of an index, and a `siblings` of `lww` or `merge`. The bucket cannot be dropped either. Keys can still be deleted."}
     IndexStatus:
       type: object
       required: [name, fields, state, readyPartitions, partitions, pendingNodes]
@@ -3332,6 +3333,7 @@ components:
               quota: {type: integer, format: int64}
               allowance: {type: integer, format: int64, description: "This node's part of the quota, in proportion to the partitions that it holds."}
               used: {type: number, description: "The used part of the allowance, which is full at 1. It counts `indexBytes`, and `bytes` without the bookkeeping of the records. Below feature level 8, it counts just `bytes`."}
+              uneven: {type: number, description: "The estimated part of `bytes`, from 0 to 1, that exceeds an even spread over the node's partitions. Plans use it to warn of buckets that may become full."}
         disk:
           type: object
           required: [roomBytes]
