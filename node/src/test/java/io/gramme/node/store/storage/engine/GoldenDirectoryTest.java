@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +40,8 @@ import org.junit.jupiter.api.Test;
  * -Dgolden.write=FILE} writes the engine's directory of the current version first, {@code -Dgolden.strong=FILE} that of
  * a node with strong keys, {@code -Dgolden.documents=FILE} that of a node with documents,
  * {@code -Dgolden.indexes=FILE} that of an engine with secondary indexes,
- * {@code -Dgolden.packed=FILE} that of a node with packed segments, and
+ * {@code -Dgolden.packed=FILE} that of a node with packed segments,
+ * {@code -Dgolden.bookkeeping=FILE} that of a node at feature level 8, and
  * {@code -Dgolden.regions=DIRECTORY} those of two regions.
  */
 class GoldenDirectoryTest {
@@ -52,6 +54,7 @@ class GoldenDirectoryTest {
     private static final String STRONG_KEYS = "/golden/node-strong-keys.zip";
     private static final String DOCUMENTS = "/golden/node-documents.zip";
     private static final String PACKED = "/golden/node-level-6.zip";
+    private static final String LEVEL_8 = "/golden/node-level-8.zip";
     private static final int PACKED_KEYS = 90;
     private static final Map<String, String> SETTINGS = Map.of("repair.purgeAfter", "1m");
     private static final Map<String, String> GOLDEN_ADD = Map.of("Idempotency-Key", "golden", "Gramme-Fence", "7");
@@ -279,6 +282,40 @@ class GoldenDirectoryTest {
 
             assertThat(node.countedSizes()).as(directory).isNotEmpty().isEqualTo(node.scannedSizes());
         }
+    }
+
+    /** A whole node: an index, and headers with the size of their bookkeeping, in runs and in a replayed tail. */
+    private static SimFiles directoryWithBookkeeping() {
+        SimHttpCluster cluster = SimHttpCluster.start(1, SETTINGS);
+        cluster.data(0).send("PUT", "/v1/indexes/b/a", "{\"fields\":[\"/a\"]}");
+        for (int key = 0; key < 20; key++) {
+            Map<String, String> headers = Map.of("Idempotency-Key", "golden" + key, "Content-Type", "application/json");
+            byte[] value = ("{\"a\":" + key + "}").getBytes(StandardCharsets.UTF_8);
+            cluster.data(0).request("PUT", "/v1/kv/b/k" + key, headers, value);
+            if (key == 15) {
+                cluster.admin(0).send("POST", "/v1/admin/compact", "");
+                cluster.run(Duration.ofSeconds(5));
+            }
+        }
+        cluster.nodes().kill(0);
+        return cluster.nodes().disk(0);
+    }
+
+    @Test
+    void opensADirectoryWithSizesOfBookkeeping() throws IOException {
+        String outputPath = System.getProperty("golden.bookkeeping");
+        if (outputPath != null) {
+            writeZipEntry(directoryWithBookkeeping(), Path.of(outputPath));
+        }
+        SimHttpCluster cluster = startNodeOn(LEVEL_8);
+        NodeInspector node = new NodeInspector(cluster.node(0));
+
+        for (int key = 0; key < 20; key++) {
+            assertThat(cluster.data(0).get("/v1/kv/b/k" + key).text()).isEqualTo("{\"a\":" + key + "}");
+        }
+        assertThat(node.countedSizes()).isEqualTo(node.scannedSizes());
+        assertThat(node.countedSizes().get("b").bookkeepingBytes()).isPositive();
+        assertThat(node.countedTermBytes(new byte[] {'b'})).isPositive();
     }
 
     private static RegionFixture twoRegions() {
