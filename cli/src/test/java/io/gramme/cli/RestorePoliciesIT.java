@@ -171,6 +171,20 @@ class RestorePoliciesIT {
     }
 
     @Test
+    void aBucketThatIsInUseGetsNoPolicyOfTheKeysThatAreAddedToIt() {
+        on("GET /v1/buckets/live", 200, "{}");
+        on("GET /v1/kv/live", 200, "{'keys':[{'key':'z','etag':'e','context':'c','siblings':[{'text':'new'}]}]}");
+        String resume =
+                restore("b --into live").err().replaceFirst("(?s).*add the missing ones.*?(--resume \\S+).*", "$1");
+
+        Result result = restore("b --into live " + resume);
+
+        assertThat(result.code()).as("%s", result).isZero();
+        assertThat(changes()).hasSize(1);
+        assertThat(settingsChanges()).isEmpty();
+    }
+
+    @Test
     void aCopyGetsThePolicyOrAWarningIfTheTokenMayNotSetIt() {
         on("GET /v1/buckets/copy", 200, "{}");
         on("GET /v1/kv/copy", 200, "{'keys':[]}");

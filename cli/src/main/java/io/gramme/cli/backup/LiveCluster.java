@@ -14,8 +14,10 @@ import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.Member;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.CliRequest;
+import io.gramme.cli.api.NodeUsage;
 import io.gramme.cli.api.OversizedKeys;
 import io.gramme.cli.api.PrintableName;
 import io.gramme.cli.api.QueryStringBuilder;
@@ -177,6 +179,13 @@ final class LiveCluster {
         }
         response.orFail();
         return true;
+    }
+
+    /** Whether a bucket has reached its quota on any member that responds and knows the quota already. */
+    boolean isFull(String bucket) {
+        List<Member> members = Json.list(ring.path("members"), Member::of);
+        return NodeUsage.collect(admin, members, bucket, Duration.ofSeconds(5)).stream()
+                .anyMatch(usage -> usage.report().at("/buckets/0/used").asDouble() >= 1);
     }
 
     void putSettings(String bucket, JsonNode settings) {

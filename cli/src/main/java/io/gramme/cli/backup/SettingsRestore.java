@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the restored buckets their saved settings. A target keeps its quota, share, state and protection. Unless the
- * restore is in place, the target gets the saved ones that it lacks, after the keys, because they could refuse those.
+ * Gives the restored buckets their saved settings. A target keeps its quota, share, state and protection. A new
+ * bucket or cluster gets the saved ones that it lacks, after the keys, because they could refuse those.
  */
 final class SettingsRestore {
     private final LiveCluster cluster;
@@ -56,7 +56,7 @@ final class SettingsRestore {
         if (command.inPlace && document.path("protected").asBoolean()) {
             protectedBucket = target;
         }
-        if (!command.inPlace) {
+        if (command.selection.all || !(command.inPlace || keepsKeys)) {
             planPolicy(target, saved.policy(bucket), SavedSettings.policyOf(document), keepsKeys);
         }
         ObjectNode live = SavedSettings.normalize(document);
@@ -200,7 +200,14 @@ final class SettingsRestore {
 
     void executePolicies() {
         policies.forEach((target, policy) -> {
-            if (cluster.patchPolicy(target, policy) && policy.has("state")) {
+            if (!cluster.patchPolicy(target, policy)) {
+                return;
+            }
+            if (policy.has("quota") && cluster.isFull(target)) {
+                console.warn("the bucket " + target + " has reached its restored quota, and refuses new keys;"
+                        + " gramme bucket usage shows its size, and gramme bucket set raises the quota");
+            }
+            if (policy.has("state")) {
                 console.warn("the bucket " + target + " is closed, as the saved one was; to use it, run "
                         + setState(target, BucketPolicies.OPEN));
             }
