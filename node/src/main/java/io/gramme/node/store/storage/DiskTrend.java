@@ -3,12 +3,11 @@ package io.gramme.node.store.storage;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.LongSummaryStatistics;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates how fast a disk fills, by a least-squares line through the last six hours. A step, such as an enlarged
- * volume, a drop or another program's large file, begins a new line. Thread-safe.
+ * Estimates how fast a disk fills, by a least-squares line through the last six hours. A gain of room, such as from
+ * an enlarged volume or a drop, begins a new line. A loss never does, because a disk may fill in bursts. Thread-safe.
  */
 public final class DiskTrend {
     private static final long SAMPLE_MILLIS = 60_000;
@@ -51,20 +50,15 @@ public final class DiskTrend {
         }
     }
 
-    /**
-     * A rise is a step if it exceeds the older half of the recent samples, because a drop frees its space over several
-     * minutes. A fall is a step if it is larger than all recent variation, which a steady load never is.
-     */
+    /** Compares with the older half of the recent samples, because a drop frees its space over several minutes. */
     private boolean isStep(long room, long marginBytes) {
         long[] recent = samples.stream()
                 .skip(Math.max(0, samples.size() - RECENT_SAMPLES))
                 .mapToLong(Sample::roomBytes)
                 .toArray();
-        LongSummaryStatistics all = Arrays.stream(recent).summaryStatistics();
         long earlierPeak =
                 Arrays.stream(recent, 0, (recent.length + 1) / 2).max().orElseThrow();
-        return room - earlierPeak > marginBytes
-                || (recent.length > 1 && all.getMin() - room > all.getMax() - all.getMin() + marginBytes);
+        return room - earlierPeak > marginBytes;
     }
 
     /** Returns {@code null} before the first measurement. */
