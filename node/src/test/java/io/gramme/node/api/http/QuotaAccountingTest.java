@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.app.NodeInspector;
+import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.store.storage.engine.IndexGroups;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
@@ -281,6 +282,26 @@ class QuotaAccountingTest {
                 .isEmpty();
         set("{'quota':'1MiB'}");
         cluster.run(Duration.ofSeconds(10));
+        client().expect(200, "GET /v1/find/b/by-a?eq=[7]");
+    }
+
+    @Test
+    void aLostIndexIsRebuiltHoweverFullItsBucketIs() throws IOException {
+        cluster = SimHttpCluster.start(1);
+        putArrays(100);
+        createIndex();
+        set("{'quota':1000}");
+        cluster.nodes().stop(0);
+        SimFiles disk = cluster.nodes().disk(0);
+        for (String group : disk.list("index")) {
+            for (String name : disk.list("index/" + group)) {
+                disk.delete("index/" + group + "/" + name);
+            }
+        }
+
+        cluster.startNodes(0);
+        cluster.run(Duration.ofSeconds(30));
+
         client().expect(200, "GET /v1/find/b/by-a?eq=[7]");
     }
 

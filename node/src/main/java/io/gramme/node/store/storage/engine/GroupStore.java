@@ -37,6 +37,9 @@ final class GroupStore {
     private static final int MAX_DISCARDS_DURING_FLUSH = 50_000;
 
     final int number;
+    /** Whether this start has rebuilt the group from the log, so that its secondary indexes have to be built again. */
+    boolean wasRebuilt;
+
     private final IndexGroup index;
     private final GroupTrees trees;
     private final NameIndex names;

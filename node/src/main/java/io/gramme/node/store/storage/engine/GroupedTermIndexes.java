@@ -167,7 +167,7 @@ final class GroupedTermIndexes implements ShardTermIndexes {
     /** The fill must not take the space that clients' writes need. */
     private boolean mayFill(GroupStore group, TermIndex index) {
         return group.names().isComplete()
-                && !isPaused.test(index.spec().bucket())
+                && (group.wasRebuilt || !isPaused.test(index.spec().bucket()))
                 && group.allWritesKnowTheIndexes()
                 && !shard.log().diskSpace().isNearlyFull();
     }

@@ -73,6 +73,7 @@ final class Recovery {
             openGroups(isLogComplete);
             end = replay(segments, clean);
         }
+        groups.forEach(group -> group.wasRebuilt = rebuiltGroups.contains(group.number));
         List<GroupState> states = new ArrayList<>();
         for (GroupState state : manifest.groups()) {
             GroupState unflushed =
@@ -85,15 +86,14 @@ final class Recovery {
     }
 
     /**
-     * Returns the groups that hold obsolete entries of secondary indexes, if the disk is too full to flush and then merge
+     * Returns the groups that hold many obsolete entries of secondary indexes, if the disk is too full to flush and then merge
      * any of them. Releases up to 0.7.0 could leave it so. A rebuild needs no room, because it deletes the runs first.
      */
     private List<GroupStore> stuckGroups() throws IOException {
         Files.Space space = ports.files().space();
-        long floorBytes =
-                DiskSpaceState.compactionFloorBytes(settings.log().disk().reserveBytes(space.totalBytes()));
+        long reserveBytes = settings.log().disk().reserveBytes(space.totalBytes());
         long roomBytes = space.freeBytes()
-                - floorBytes
+                - DiskSpaceState.compactionFloorBytes(reserveBytes)
                 - groups.stream()
                         .mapToLong(group -> group.index().unflushedMarkerBytes())
                         .sum();
@@ -102,7 +102,9 @@ final class Recovery {
             IndexGroup index = group.index();
             long droppedBytes = index.termBytes(group.terms().discardable());
             long obsoleteBytes = droppedBytes + index.markerBytes() + index.unflushedMarkerBytes();
-            if (index.hasTermPages() && obsoleteBytes > floorBytes / IndexGroups.COUNT) {
+            // A rebuild makes finds unavailable, which is not worth the few markers that every index has.
+            if (index.hasTermPages()
+                    && obsoleteBytes > Math.max(reserveBytes / IndexGroups.COUNT, index.runBytes() / 8)) {
                 if (space.totalBytes() == 0 || index.runBytes() - droppedBytes <= roomBytes) {
                     return List.of();
                 }
