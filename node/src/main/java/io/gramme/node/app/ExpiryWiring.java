@@ -38,7 +38,7 @@ final class ExpiryWiring {
                 .filter(shard.coordinator().shard().quotas::isHalfFull)
                 .toList();
         EarlyPurge early = new EarlyPurge(ports, shortOfQuota, purge::purgeEarly, shard.ownPartitions());
-        return new ShardService(store -> early.open(store.records().storage()), (before, after) -> {}, early::stop);
+        return new ShardService(store -> early.open(store.records()), (before, after) -> {}, early::stop);
     }
 
     static ShardService events(ExpiryService.Ports ports, BucketEditor buckets, int[] shardPartitions) {

@@ -10,7 +10,6 @@ import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.replication.handoff.Hints;
 import io.gramme.node.store.storage.BucketSize;
-import io.gramme.node.store.storage.Header;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaUse;
@@ -123,7 +122,7 @@ public final class NodeInspector {
         Map<String, BucketSize> sizes = new TreeMap<>();
         Consumer<Storage.Cursor> count = cursor -> {
             long bytes = ShardLog.putFrameBytes(cursor.key(), cursor.payloadBytes());
-            boolean isTombstone = (cursor.header().flags() & Header.TOMBSTONE) != 0;
+            boolean isTombstone = cursor.header().holdsNoValue();
             long indexBytes = cursor.key().fieldBytes() + (long) BucketSize.INDEX_BYTES_PER_KEY;
             sizes.merge(
                     text(ByteBuffer.wrap(cursor.key().bucket())),

@@ -11,7 +11,7 @@ public final class BucketRefusals {
     /** The detail of {@code quota-exceeded}. */
     public static final String QUOTA_DETAIL =
             "the bucket has reached its quota, so no change may enlarge it; delete keys, drop an index, or have the quota"
-                    + " raised. Expired keys count for a few more minutes, or longer while a node is down; gramme bucket usage"
+                    + " raised. Expired keys count for a few more minutes, and expired documents and strong keys also while a node is down; gramme bucket usage"
                     + " shows the sizes";
 
     private BucketRefusals() {}

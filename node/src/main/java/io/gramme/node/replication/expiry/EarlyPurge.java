@@ -7,6 +7,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.NameRange;
 import io.gramme.node.store.storage.Prefetcher.Part;
+import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Key;
 import java.nio.ByteBuffer;
@@ -16,15 +17,20 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Has the expired keys of buckets that are short of quota purged within minutes, because clients cannot delete them.
- * It sweeps the names of each such bucket independently, so that a large bucket does not delay a small one. Like
- * emptying, it relies on {@link SteadyTime}, so a clock jump loses no value. Confined to the shard's event loop.
+ * Makes the expired keys of buckets that are short of quota stop counting within minutes, because clients cannot delete
+ * them. It empties plain values of any size, so that their keys still recognise retries. Documents and strong keys
+ * cannot be emptied, so it has them purged. It sweeps the names of each bucket independently, so that a large bucket does
+ * not delay a small one. It relies on {@link SteadyTime}, so a clock jump loses no value. Confined to the shard's event
+ * loop.
  */
 public final class EarlyPurge {
     private static final long CHECK_INTERVAL_MILLIS = 10_000;
     private static final long MIN_PAUSE_MILLIS = 30_000;
+    /** The pause after a sweep grows with the bucket, so that the load does not. */
+    private static final long NAMES_PER_PAUSE_MILLI = 10;
 
     private final ExpiryService.Ports ports;
     private final Supplier<List<byte[]>> buckets;
@@ -34,7 +40,7 @@ public final class EarlyPurge {
     /** The buckets whose sweep is running, or pausing after its end. */
     private final Set<ByteBuffer> swept = new HashSet<>();
 
-    private boolean started;
+    private @Nullable RecordStore records;
     private boolean stopped;
 
     /** Purges those of a partition's keys whose records pass a test, if all owners agree. */
@@ -51,12 +57,12 @@ public final class EarlyPurge {
         this.shardPartitions = shardPartitions.clone();
     }
 
-    /** The first call starts the service. */
-    public void open(Storage storage) {
-        if (!started) {
-            started = true;
-            schedule(CHECK_INTERVAL_MILLIS, () -> startSweeps(storage));
+    /** Sets or replaces the shard's records. The first call starts the service. */
+    public void open(RecordStore openedRecords) {
+        if (records == null) {
+            schedule(CHECK_INTERVAL_MILLIS, () -> startSweeps(openedRecords.storage()));
         }
+        records = openedRecords;
     }
 
     /** Stops the service before the store closes. */
@@ -82,14 +88,16 @@ public final class EarlyPurge {
         }
     }
 
+    /** Call it for each record, because the clocks may have jumped while that was loaded. */
     private void readClocks() {
         time.observe(ports.earliestWallMillis().getAsLong(), ports.clock().monotonicMillis());
     }
 
-    /** Whether a record has values, and all have expired. The clocks may have jumped while it was loaded. */
+    /** Whether a record must be purged, because all its values have expired and cannot be emptied. */
     private boolean isDue(KeyRecord record) {
         readClocks();
-        return !record.hasOnlyTombstones()
+        return (record.isDocument() || record.strong() != null)
+                && !record.hasOnlyTombstones()
                 && record.siblings().stream()
                         .allMatch(version -> version.content().tombstone()
                                 || version.content().emptied()
@@ -100,7 +108,7 @@ public final class EarlyPurge {
         private final Storage storage;
         private final byte[] bucket;
         private int nextIndex;
-        private long unexpiredNames;
+        private long otherNames;
 
         Sweep(Storage storage, byte[] bucket) {
             this.storage = storage;
@@ -111,8 +119,9 @@ public final class EarlyPurge {
             if (nextIndex < shardPartitions.length) {
                 list(new Range(shardPartitions[nextIndex++], NameRange.ofBucket(bucket)));
             } else {
-                // A millisecond for each name keeps the load independent of the bucket's size.
-                schedule(Math.max(MIN_PAUSE_MILLIS, unexpiredNames), () -> swept.remove(ByteBuffer.wrap(bucket)));
+                schedule(
+                        Math.max(MIN_PAUSE_MILLIS, otherNames / NAMES_PER_PAUSE_MILLI),
+                        () -> swept.remove(ByteBuffer.wrap(bucket)));
             }
         }
 
@@ -132,11 +141,12 @@ public final class EarlyPurge {
 
         private void addIfExpired(Key key, List<Key> expired) {
             if (storage.header(KeySpace.LIVE, key) instanceof Storage.HeaderFound found
+                    && !found.header().holdsNoValue()
                     && found.header().expiryMillis() != 0
                     && found.header().expiryMillis() <= time.nowMillis()) {
                 expired.add(key);
             } else {
-                unexpiredNames++;
+                otherNames++;
             }
         }
 
@@ -144,12 +154,23 @@ public final class EarlyPurge {
             Range remainder = listing.remainder();
             Runnable next = () -> schedule(0, remainder == null ? this::nextPartition : () -> list(remainder));
             long costBytes = ExpirySweep.SCAN_COST_BYTES + (long) listing.names() * ExpirySweep.NAME_COST_BYTES;
-            if (!ports.background()
-                    .request(
-                            Task.PURGE,
-                            costBytes,
-                            () -> purger.purge(partition, expired, EarlyPurge.this::isDue, next))) {
+            Runnable work = () -> storage.prefetcher()
+                    .forEach(
+                            expired,
+                            key -> key,
+                            Part.RECORD,
+                            key -> empty(partition, key),
+                            () -> purger.purge(partition, expired, EarlyPurge.this::isDue, next));
+            if (!ports.background().request(Task.PURGE, costBytes, work)) {
                 schedule(CHECK_INTERVAL_MILLIS, () -> purge(partition, listing, expired));
+            }
+        }
+
+        private void empty(int partition, Key key) {
+            readClocks();
+            if (!stopped && records != null && !key.isStrong()) {
+                ExpiryScan scan = new ExpiryScan(partition, time, new ExpiryForecast(time.nowMillis()));
+                ports.metrics().expiredValuesEmptied(scan.empty(records, key));
             }
         }
     }

@@ -8,7 +8,7 @@
  * <p>{@code ExpiryEvents} stores newly expired records again in the buckets that ask for it, so that change feeds find
  * a frame of them. Its pure core is {@code ExpiryWindow}.
  *
- * <p>{@code EarlyPurge} finds the expired keys of buckets that are short of quota, and has them purged.
+ * <p>{@code EarlyPurge} finds the expired keys of buckets that are short of quota, and empties them or has them purged.
  *
  * <p>Thread rule: all work on a shard's partitions runs on that shard's event loop.
  */

@@ -13,6 +13,7 @@ import io.gramme.node.cluster.transport.PurgeMessage.PurgeItem;
 import io.gramme.node.replication.purge.LeftoversPoll.Blocked;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.ring.Key;
@@ -52,8 +53,8 @@ public final class PurgeService {
     /** A purge reads a page that is rarely cached, and occupies a loop about as long as a transfer of that size. */
     private static final long ITEM_BYTES = 4_096;
 
-    /** The age of an early purge at the first owner, which outlasts a client's retries. The next owners wait longer. */
-    private static final long EARLY_AGE_MILLIS = 60_000;
+    /** The age of an early purge at the first owner, which outlasts a document's receipts. The next owners wait longer. */
+    private static final long EARLY_AGE_MILLIS = PatchReceipts.RETENTION_MILLIS;
 
     private static final long EARLY_TAKEOVER_MILLIS = 15_000;
 

@@ -50,7 +50,7 @@ public final class BucketCounts {
             return size;
         }
         long bytes = (long) sign * entry.length();
-        if ((entry.header().flags() & Header.TOMBSTONE) != 0) {
+        if (entry.header().holdsNoValue()) {
             return size.plus(new BucketSize(0, 0, sign, bytes, 0, 0));
         }
         long bookkeepingBytes = entry.header().bookkeepingBytes();

@@ -4,6 +4,7 @@ package io.gramme.node.store.storage;
  * The live records of a bucket. Bytes are those of uncompressed frames, which include keys and versions.
  *
  * @param keys the records that have a value, which may have expired
+ * @param tombstones the records that {@linkplain Header#holdsNoValue hold no value}
  * @param bookkeepingBytes the part of {@code bytes} that is {@linkplain Header#bookkeepingBytes bookkeeping}
  * @param indexBytes the approximate size of the index entries of {@code keys}, which {@code bytes} does not include
  */

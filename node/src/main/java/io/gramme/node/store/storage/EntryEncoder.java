@@ -2,6 +2,7 @@ package io.gramme.node.store.storage;
 
 import io.gramme.common.bytes.ByteSink;
 import io.gramme.node.store.causality.HeaderValues;
+import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.SipHash;
 import io.gramme.node.store.causality.StoredRecord;
@@ -43,9 +44,20 @@ final class EntryEncoder {
         } else {
             int contentBytes = RecordCodec.writeStored(stored, encoder.clear());
             payload = encoder.copy();
-            int bookkeepingBytes = withBookkeeping ? Math.max(0, payload.length - contentBytes - BASE_RECORD_BYTES) : 0;
-            flags |= Math.min(bookkeepingBytes, Header.MAX_BOOKKEEPING_BYTES) << Header.BOOKKEEPING_SHIFT;
+            if (withBookkeeping) {
+                flags |= bookkeepingBytes(stored.record(), payload.length - contentBytes) << Header.BOOKKEEPING_SHIFT;
+            }
         }
         return new Entry(new Header(values.versionHash(), flags, values.hlc(), values.expiryMillis()), payload);
+    }
+
+    private static int bookkeepingBytes(KeyRecord record, int bytesWithoutContent) {
+        boolean isEmptied = record.hasEmptiedValue()
+                && record.siblings().stream()
+                        .allMatch(version ->
+                                version.content().emptied() || version.content().tombstone());
+        return isEmptied
+                ? Header.ONLY_BOOKKEEPING
+                : Math.max(0, Math.min(bytesWithoutContent - BASE_RECORD_BYTES, Header.ONLY_BOOKKEEPING - 1));
     }
 }

@@ -37,7 +37,8 @@ public record Header(long versionHash, int flags, long hlc, long expiryMillis) {
     static final int FLAG_BITS = 0x7f;
 
     static final int BOOKKEEPING_SHIFT = 8;
-    static final int MAX_BOOKKEEPING_BYTES = (1 << 13) - 1;
+    /** As the size of the bookkeeping, it marks a record whose values have all been emptied. Real sizes are smaller. */
+    static final int ONLY_BOOKKEEPING = (1 << 13) - 1;
 
     /**
      * The bytes of the record that stem from its history instead of its content, such as request ids and the actors of
@@ -45,6 +46,11 @@ public record Header(long versionHash, int flags, long hlc, long expiryMillis) {
      */
     public int bookkeepingBytes() {
         return flags >>> BOOKKEEPING_SHIFT;
+    }
+
+    /** Whether the record has only tombstones or, from feature level 8, emptied values. No quota counts it. */
+    public boolean holdsNoValue() {
+        return (flags & TOMBSTONE) != 0 || bookkeepingBytes() == ONLY_BOOKKEEPING;
     }
 
     /** Whether the record is a document of which only tombstones are left. */

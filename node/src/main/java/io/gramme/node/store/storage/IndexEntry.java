@@ -35,7 +35,7 @@ public record IndexEntry(int segment, int offset, int length, Header header, boo
     /** Stops the node unless an entry can hold the header of a frame of this length. */
     public static void checkFits(Header header, int length) {
         int bookkeepingBits =
-                length >>> SHORT_LENGTH_BITS == 0 ? Header.MAX_BOOKKEEPING_BYTES << Header.BOOKKEEPING_SHIFT : 0;
+                length >>> SHORT_LENGTH_BITS == 0 ? Header.ONLY_BOOKKEEPING << Header.BOOKKEEPING_SHIFT : 0;
         if ((header.flags() & ~(Header.FLAG_BITS | bookkeepingBits)) != 0) {
             throw new Invariants.BrokenInvariant("header flags " + header.flags() + " do not fit the index");
         }
@@ -80,7 +80,7 @@ public record IndexEntry(int segment, int offset, int length, Header header, boo
         int flags = from.get(position + FLAGS_OFFSET) & 0xff;
         int length = from.getInt(position + 8);
         if (length < 0) {
-            flags |= (length >>> SHORT_LENGTH_BITS & Header.MAX_BOOKKEEPING_BYTES) << Header.BOOKKEEPING_SHIFT;
+            flags |= (length >>> SHORT_LENGTH_BITS & Header.ONLY_BOOKKEEPING) << Header.BOOKKEEPING_SHIFT;
             length &= (1 << SHORT_LENGTH_BITS) - 1;
         }
         Header header = new Header(

@@ -226,6 +226,7 @@ class BucketQuotaTest {
         assertOverQuota(documents.send(path, "{'inc':{'/1':1}}"));
         assertOverQuota(documents.send(path, "{'inc':{'/views':1},'add':{'/ids':[1]}}"));
         assertOverQuota(documents.send(Kind.DOCUMENTS.path(1), "{'inc':{'/views':1}}"));
+        assertOverQuota(documents.send(Kind.DOCUMENTS.path(1), "{'inc':{'':1}}"));
         assertThat(documents.read(path)).contains("-990");
     }
 
@@ -267,6 +268,21 @@ class BucketQuotaTest {
         assertThat(tenants.usage(1, "roomy").path("keys").asInt())
                 .as("a bucket with room keeps the usual delay")
                 .isOne();
+    }
+
+    @Test
+    void anExpiredKeyThatNoLongerCountsStillRecognisesARetry() {
+        TenantFixture tenants = withQuotas("eu:3");
+        SimHttpClient client = tenants.client(0);
+        Response first = client.send("PUT /v1/kv/plain/k first", "Idempotency-Key", "first");
+        client.send("PUT /v1/kv/plain/k?ttl=1s second", "Gramme-Context", first.header("Gramme-Context"));
+        int keys = tenants.fill(0, Kind.PLAIN, 0);
+        tenants.cluster.run(Duration.ofMinutes(5));
+        assertThat(tenants.usage(0, "plain").path("keys").asInt()).isEqualTo(keys);
+
+        client.send("PUT /v1/kv/plain/k first", "Idempotency-Key", "first");
+
+        client.expect(404, "GET /v1/kv/plain/k");
     }
 
     @Test

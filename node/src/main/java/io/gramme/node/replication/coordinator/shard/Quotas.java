@@ -61,7 +61,11 @@ public final class Quotas {
 
     /** Like {@link #refuses} for increments in a document, which may lengthen its numbers but add no field. */
     public boolean refusesIncrements(byte[] bucket, Supplier<List<Content>> before, Supplier<List<Content>> after) {
-        return hasUsed(bucket, 1) && lengthWithoutNumbers(after.get()) > lengthWithoutNumbers(before.get());
+        if (!hasUsed(bucket, 1)) {
+            return false;
+        }
+        List<Content> existing = before.get();
+        return sizeOf(existing) == 0 || lengthWithoutNumbers(after.get()) > lengthWithoutNumbers(existing);
     }
 
     /** Whether a full bucket's tombstones fill the allowance a second time, so that refusals must not add more. */
@@ -72,12 +76,12 @@ public final class Quotas {
 
     /** Whether a bucket has used half of its allowance, so that its expired keys must not wait for the usual purge. */
     public boolean isHalfFull(byte[] bucket) {
-        return hasUsed(bucket, 0.5);
+        return countsIndexes() && hasUsed(bucket, 0.5);
     }
 
     /**
-     * Whether the builds of a bucket's indexes must wait. They may exceed the allowance, because a node must be able to
-     * rebuild the indexes of a full bucket, but only up to twice its size.
+     * Whether the builds of a bucket's indexes must wait. They may exceed the allowance, so that a nearly full bucket
+     * can get an index, but only up to twice its size.
      */
     public boolean isOverdrawn(byte[] bucket) {
         return countsIndexes() && hasUsed(bucket, 2);
