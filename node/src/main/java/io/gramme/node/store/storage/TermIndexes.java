@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -205,7 +206,7 @@ public final class TermIndexes {
         return byId.values().stream()
                 .filter(index -> index.state() == State.DISCARDING)
                 .map(index -> index.spec().id())
-                .collect(Collectors.toUnmodifiableSet());
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Forgets a dropped index whose entries a merge of all runs has discarded. */
