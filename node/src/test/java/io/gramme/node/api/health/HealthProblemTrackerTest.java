@@ -124,8 +124,8 @@ class HealthProblemTrackerTest {
                 new PeerView(Liveness.ALIVE, true, Set.of(Condition.values()), Set.of(PeerProblem.values()));
         List<HealthReason> reasons = ClusterHealth.of(view(withAllProblems, DEAD), ring, inputs("n9"))
                 .reasons();
-        // Two conditions are deliberate, one is that of a node outside the ring, two need strong keys, and one warns.
-        assertThat(reasons).hasSize(Condition.values().length - 6 + PeerProblem.values().length + 2);
+        // Two conditions are deliberate, one is that of a node outside the ring, two need strong keys, and two warn.
+        assertThat(reasons).hasSize(Condition.values().length - 7 + PeerProblem.values().length + 2);
         assertThat(reasons).allSatisfy(reason -> {
             assertThat(reason.text()).startsWith(reason.member() + " ");
             assertThat(reason.remedy()).isNotBlank();

@@ -60,7 +60,7 @@ public final class QuotaForecast {
         ScatterGather.<Member, Boolean>queryEach(others, (member, onDone) -> query(member, spreads, onDone), done -> {
             List<String> warnings = new ArrayList<>();
             int partitions = ring.shape().partitions().count();
-            spreads.forEach((bucket, spread) -> spread.warn(bucket, plan, partitions, warnings));
+            spreads.forEach((bucket, spread) -> spread.addWarning(bucket, plan, partitions, warnings));
             onWarnings.accept(warnings);
         });
     }
@@ -104,7 +104,7 @@ public final class QuotaForecast {
             fullest = Math.max(fullest, used);
         }
 
-        void warn(ByteBuffer bucket, PlanCost plan, int partitions, List<String> warnings) {
+        void addWarning(ByteBuffer bucket, PlanCost plan, int partitions, List<String> warnings) {
             DoubleSummaryStatistics uneven = unevenBytes.values().stream()
                     .mapToDouble(Double::doubleValue)
                     .summaryStatistics();
