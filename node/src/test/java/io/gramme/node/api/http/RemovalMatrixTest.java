@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -78,6 +79,23 @@ class RemovalMatrixTest {
     @EnumSource(names = {"DROP_INDEX", "CLEAR"})
     void theSpaceReturnsIfAnIndexTakesMostOfTheVolume(Removal removal) {
         check(new Cell(removal, Kind.PLAIN, true, false, true, false), 54 << 20);
+    }
+
+    /** Release 0.7.0 kept no room for merges, and another program can take it. */
+    @Test
+    void aDiskWithoutRoomToMergeACollectionAcceptsPutsAndDeletesUntilItIsFull() {
+        SmallVolume volume = new SmallVolume(Kind.ONE_COLLECTION, true, false);
+        volume.fill(0.45, 26 << 20, false);
+        volume.disk().setOtherUsageBytes(0);
+        volume.disk().setOtherUsageBytes(SmallVolume.CAPACITY_BYTES * 3 / 4 - volume.usedBytes());
+        volume.run(Duration.ofSeconds(15));
+
+        volume.client().expect(204, "PUT /v1/kv/other/new value");
+        volume.delete(0.1, 4);
+        volume.client().expect(204, "PUT /v1/kv/other/newer value");
+
+        volume.client().expect(200, "DELETE /v1/indexes/big/tags");
+        volume.awaitBucketBytes(volume.bucketBytes() - (16 << 20));
     }
 
     private static void check(Cell cell, long roomBytes) {

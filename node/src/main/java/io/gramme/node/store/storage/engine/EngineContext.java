@@ -142,7 +142,7 @@ final class EngineContext {
 
     /** The free space that ordinary writes require. */
     long requiredBytes(Files.Space space) {
-        return settings.log().disk().requiredBytes(space.totalBytes(), indexSpace.claims());
+        return settings.log().disk().requiredBytes(space, indexSpace.claims());
     }
 
     /** The volume's space. Its total is 0 if it is unknown. */

@@ -2,6 +2,7 @@ package io.gramme.node.store.storage.engine;
 
 import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.RunBuild;
+import io.gramme.node.store.storage.log.DiskSpaceState;
 import io.gramme.node.store.storage.log.LogPosition;
 import io.gramme.node.store.storage.log.ShardLog;
 import java.util.List;
@@ -90,13 +91,16 @@ final class GroupMaintenance {
 
     /**
      * Whether removals that write markers must wait, because these take space until a merge drops them. If so, it
-     * starts the flush or merge that ends the wait.
+     * starts the flush or merge that ends the wait. Without room for that merge, they go on until the disk is nearly full.
      */
     boolean isBehindWithMarkers() {
         long bytes = group.index().markerBytes()
                 + group.index().unflushedMarkerBytes()
                 + group.terms().uncommittedBytes();
-        boolean isBehind = !damaged && bytes > maxMarkerBytes();
+        DiskSpaceState disk = context.writer().diskSpace();
+        boolean isBehind = !damaged
+                && bytes > maxMarkerBytes()
+                && (disk.hasRoomToCopy(group.index().runBytes()) || disk.isNearlyFull());
         if (isBehind) {
             hasWaiters = true;
             context.runOnLoop(group.number, this::startDueWork);

@@ -44,7 +44,7 @@ public record DiskSpaceState(
                 Math.min(measured.freeBytes(), Long.MAX_VALUE - claims.mergedBytes()) + claims.mergedBytes(),
                 measured.totalBytes(),
                 measured.outOfInodes());
-        long limitBytes = limits.requiredBytes(space.totalBytes(), claims);
+        long limitBytes = limits.requiredBytes(space, claims);
         long thresholdBytes = previous.level == Level.AMPLE ? limitBytes : limitBytes + limitBytes / HYSTERESIS_DIVISOR;
         long reserveBytes = limits.reserveBytes(space.totalBytes());
         Level level = new DiskHeadroom(space, thresholdBytes).rejectsWrites() ? Level.RELIEF_ONLY : Level.AMPLE;

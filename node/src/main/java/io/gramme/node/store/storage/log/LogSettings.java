@@ -1,5 +1,7 @@
 package io.gramme.node.store.storage.log;
 
+import io.gramme.node.base.runtime.Files;
+
 /**
  * The log's sizes and limits.
  *
@@ -77,10 +79,15 @@ public record LogSettings(
             return (long) (volumeBytes * ordinaryFreeFraction);
         }
 
-        /** The free space that ordinary writes require. It exceeds the configured part if the index needs more. */
-        public long requiredBytes(long volumeBytes, SpaceClaims claims) {
-            long indexBytes =
-                    ordinaryFreeFraction == 0 || volumeBytes == 0 ? 0 : claims.unflushedBytes() + claims.forMerges();
+        /**
+         * The free space that ordinary writes require. It exceeds the configured part if the index needs more. Refusing
+         * writes keeps the room for the largest merge, but cannot bring it back, so room that is gone is not required.
+         */
+        public long requiredBytes(Files.Space space, SpaceClaims claims) {
+            long volumeBytes = space.totalBytes();
+            long roomBytes = space.freeBytes() - DiskSpaceState.compactionFloorBytes(reserveBytes(volumeBytes)) / 2;
+            long mergeBytes = claims.forMerges() <= roomBytes ? claims.forMerges() : claims.mergingBytes();
+            long indexBytes = ordinaryFreeFraction == 0 || volumeBytes == 0 ? 0 : claims.unflushedBytes() + mergeBytes;
             return Math.max(ordinaryFreeBytes(volumeBytes), reserveBytes(volumeBytes) + indexBytes);
         }
 
