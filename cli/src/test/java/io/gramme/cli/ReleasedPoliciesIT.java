@@ -34,7 +34,7 @@ class ReleasedPoliciesIT {
                     .containsPattern("share +2")
                     .containsPattern("protected +true");
             assertThat(succeed(nodes, "export cart")).contains("cherries").doesNotContain("figs");
-            assertThat(succeed(nodes, "export old")).doesNotContain("gone");
+            assertThat(succeed(nodes, "bucket show old")).contains("dropped");
         }
     }
 
