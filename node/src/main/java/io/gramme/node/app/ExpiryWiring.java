@@ -4,13 +4,15 @@ import io.gramme.node.base.background.Background;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.buckets.BucketEditor;
 import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.replication.coordinator.shard.Quotas;
 import io.gramme.node.replication.expiry.EarlyPurge;
 import io.gramme.node.replication.expiry.ExpiryEvents;
 import io.gramme.node.replication.expiry.ExpiryService;
 import io.gramme.node.replication.purge.ShardPurge;
+import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.Partitions;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /** Creates the services that handle a shard's expired values. */
 final class ExpiryWiring {
@@ -33,11 +35,12 @@ final class ExpiryWiring {
     }
 
     static ShardService earlyPurge(ExpiryService.Ports ports, BucketEditor buckets, NodeShard shard, ShardPurge purge) {
-        Supplier<List<byte[]>> shortOfQuota = () -> buckets.list().stream()
+        Quotas quotas = shard.coordinator().shard().quotas;
+        Function<Storage, List<byte[]>> shortOfSpace = storage -> buckets.list().stream()
                 .map(BucketEditor.Entry::bucket)
-                .filter(shard.coordinator().shard().quotas::isHalfFull)
+                .filter(bucket -> quotas.countsIndexes() && (storage.isDiskFull() || quotas.isHalfFull(bucket)))
                 .toList();
-        EarlyPurge early = new EarlyPurge(ports, shortOfQuota, purge::purgeEarly, shard.ownPartitions());
+        EarlyPurge early = new EarlyPurge(ports, shortOfSpace, purge::purgeEarly, shard.ownPartitions());
         return new ShardService(store -> early.open(store.records()), (before, after) -> {}, early::stop);
     }
 

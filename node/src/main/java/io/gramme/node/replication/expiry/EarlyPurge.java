@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,7 @@ public final class EarlyPurge {
     private static final long NAMES_PER_PAUSE_MILLI = 10;
 
     private final ExpiryService.Ports ports;
-    private final Supplier<List<byte[]>> buckets;
+    private final Function<Storage, List<byte[]>> buckets;
     private final Purger purger;
     private final int[] shardPartitions;
     private final SteadyTime time = new SteadyTime();
@@ -49,8 +49,8 @@ public final class EarlyPurge {
         void purge(int partition, List<Key> keys, Predicate<KeyRecord> isDue, Runnable onEnd);
     }
 
-    /** @param buckets supplies the buckets that are short of quota on this node */
-    public EarlyPurge(ExpiryService.Ports ports, Supplier<List<byte[]>> buckets, Purger purger, int[] shardPartitions) {
+    /** @param buckets returns the buckets that are short of quota or of disk space on this node */
+    public EarlyPurge(ExpiryService.Ports ports, Function<Storage, List<byte[]>> buckets, Purger purger, int[] shardPartitions) {
         this.ports = ports;
         this.buckets = buckets;
         this.purger = purger;
@@ -81,7 +81,7 @@ public final class EarlyPurge {
     private void startSweeps(Storage storage) {
         schedule(CHECK_INTERVAL_MILLIS, () -> startSweeps(storage));
         readClocks();
-        for (byte[] bucket : buckets.get()) {
+        for (byte[] bucket : buckets.apply(storage)) {
             if (swept.add(ByteBuffer.wrap(bucket))) {
                 new Sweep(storage, bucket).nextPartition();
             }

@@ -98,6 +98,15 @@ class RemovalMatrixTest {
         volume.awaitBucketBytes(volume.bucketBytes() - (16 << 20));
     }
 
+    @Test
+    void expiredDocumentsLeaveAFullDiskBeforeTheUsualPurge() {
+        SmallVolume volume = new SmallVolume(Kind.DOCUMENTS, false, false, "24h");
+        volume.fill(1, BUCKET_BYTES, true);
+
+        volume.awaitBucketBytes(volume.bucketBytes() * 3 / 4);
+        volume.awaitPutAccepted();
+    }
+
     private static void check(Cell cell, long roomBytes) {
         SmallVolume volume = new SmallVolume(cell.kind, cell.indexed, cell.packed);
         volume.fill(cell.atWatermark ? 1 : 0.6, roomBytes, cell.removal == Removal.EXPIRY);

@@ -61,13 +61,17 @@ final class SmallVolume {
     private long nextOtherDeleteNanos;
 
     SmallVolume(Kind kind, boolean indexed, boolean packed) {
+        this(kind, indexed, packed, "1m");
+    }
+
+    SmallVolume(Kind kind, boolean indexed, boolean packed, String purgeAfter) {
         this.kind = kind;
         this.indexed = indexed;
         Map<String, String> settings = Map.of(
                 "replication.n", "1",
                 "replication.r", "1",
                 "replication.w", "1",
-                "repair.purgeAfter", "1m",
+                "repair.purgeAfter", purgeAfter,
                 "repair.cleanupAfter", "1m",
                 "storage.compression", Boolean.toString(packed));
         regions = RegionFixture.bootstrap("eu:1", Duration.ZERO, settings);

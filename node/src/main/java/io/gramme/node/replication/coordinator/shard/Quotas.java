@@ -76,7 +76,7 @@ public final class Quotas {
 
     /** Whether a bucket has used half of its allowance, so that its expired keys must not wait for the usual purge. */
     public boolean isHalfFull(byte[] bucket) {
-        return countsIndexes() && hasUsed(bucket, 0.5);
+        return hasUsed(bucket, 0.5);
     }
 
     /**
