@@ -894,7 +894,7 @@ paths:
         | `type` | meaning |
         |---|---|
         | `value` | The state of a key. `key`, `sort` (items only), `etag`, `context` and `siblings` are as in a list with values. |
-        | `deleted` | The key or item has no value. It may be one that you never received. `reason` is `deleted`, `expired` or `purged`. A purge repeats a delete or reports an expiry, after `repair.purgeAfter`. With the bucket setting `expiryEvents`, an expiry is reported within two minutes. |
+        | `deleted` | The key or item has no value. It may be one that you never received. `reason` is `deleted`, `expired` or `purged`. A purge repeats a delete or reports an expiry, after `repair.purgeAfter`, or earlier for documents that need to make room. With the bucket setting `expiryEvents`, an expiry is reported within two minutes. |
         | `synced` | The initial copy is complete. If you kept data from before `from=start`, discard the keys that you have not received since. It comes directly before the first cursor that is not `copying`. |
         | `cursor` | The end of a page, which has at most about 1,000 events or 8 MiB. Save the cursor after you have applied all events before it. Every response starts with a cursor, and an idle feed sends one every `heartbeat`. |
         | `error` | The last line of a response that failed after it began. `problem` is the problem document that would otherwise have been the response. |

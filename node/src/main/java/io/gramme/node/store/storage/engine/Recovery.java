@@ -104,7 +104,7 @@ final class Recovery {
             long obsoleteBytes = droppedBytes + index.markerBytes() + index.unflushedMarkerBytes();
             // A rebuild makes finds unavailable, which is not worth the few markers that every index has.
             if (index.hasTermPages()
-                    && obsoleteBytes > Math.max(reserveBytes / IndexGroups.COUNT, index.runBytes() / 8)) {
+                    && obsoleteBytes > Math.max(reserveBytes / IndexGroups.COUNT, index.runBytes() / 4)) {
                 if (space.totalBytes() == 0 || index.runBytes() - droppedBytes <= roomBytes) {
                     return List.of();
                 }
