@@ -8,8 +8,8 @@ import io.gramme.node.store.storage.sim.TermAudit;
 import io.gramme.node.store.terms.IndexSpec;
 import io.gramme.ring.Partitions;
 import io.gramme.ring.Ring;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -56,7 +56,7 @@ public final class TermIndexAudit {
      * @param indexes all indexes of the node, which must have settled
      */
     public void checkSizes(RunningNode node, Collection<IndexSpec> indexes) {
-        Map<ByteBuffer, Long> scanned = new TreeMap<>();
+        Map<byte[], Long> scanned = new TreeMap<>(Arrays::compare);
         for (int group = 0; group < IndexGroups.COUNT; group++) {
             RecordStore records = node.records(new Shards(node.loops().size()).of(group));
             for (IndexSpec index : new LinkedHashSet<>(indexes)) {
@@ -64,14 +64,14 @@ public final class TermIndexAudit {
                 if (bytes < 0) {
                     return;
                 }
-                scanned.merge(ByteBuffer.wrap(index.bucket()), bytes, Long::sum);
+                scanned.merge(index.bucket(), bytes, Long::sum);
             }
         }
         scanned.forEach((bucket, bytes) -> {
-            long counted = node.inspector().countedTermBytes(bucket.array());
+            long counted = node.inspector().countedTermBytes(bucket);
             if (counted != bytes) {
                 oracle.reportProblem(node.machine() + " counts " + counted + " bytes of index entries for "
-                        + new String(bucket.array(), StandardCharsets.UTF_8) + ", but stores " + bytes);
+                        + new String(bucket, StandardCharsets.UTF_8) + ", but stores " + bytes);
             }
         });
     }

@@ -50,7 +50,8 @@ public final class EarlyPurge {
     }
 
     /** @param buckets returns the buckets that are short of quota or of disk space on this node */
-    public EarlyPurge(ExpiryService.Ports ports, Function<Storage, List<byte[]>> buckets, Purger purger, int[] shardPartitions) {
+    public EarlyPurge(
+            ExpiryService.Ports ports, Function<Storage, List<byte[]>> buckets, Purger purger, int[] shardPartitions) {
         this.ports = ports;
         this.buckets = buckets;
         this.purger = purger;
