@@ -46,6 +46,7 @@ public final class DocumentClients {
     /** The merge bucket. */
     public static final String BUCKET = "documents";
 
+    public static final String TENANT_BUCKET = "tenant-documents";
     private static final byte[] BUCKET_BYTES = BUCKET.getBytes(StandardCharsets.UTF_8);
     private static final int RETRIES_LEVEL = 5;
 
@@ -85,6 +86,11 @@ public final class DocumentClients {
     /** Whether a key is in the merge bucket. */
     public static boolean isDocument(Key key) {
         return Arrays.equals(key.bucket(), BUCKET_BYTES);
+    }
+
+    /** Whether a key is a document that the tenants write, and that these clients do not check. */
+    public static boolean isTenantDocument(Key key) {
+        return Arrays.equals(key.bucket(), TENANT_BUCKET.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Whether a node has the setting of the merge bucket. */

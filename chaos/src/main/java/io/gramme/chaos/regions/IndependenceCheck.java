@@ -132,7 +132,8 @@ final class IndependenceCheck {
     }
 
     /**
-     * Checks a request that a node sends to another region. Old receipts and old sessions need a read of all owners.
+     * Checks a request that a node sends to another region. Old receipts, expired entries and old sessions need a read of
+     * all owners.
      */
     void onCrossing(String from, String to, Request request) {
         if (request instanceof PurgeMessage.LeftoversRequest poll) {
@@ -144,6 +145,8 @@ final class IndependenceCheck {
                 || (request instanceof ReplicaMessage.ReplicaRead read
                         && !read.key().isStrong()
                         && !(read.mode() == ReplicaMessage.ReadMode.FULL && polledPartitions.contains(read.partition()))
+                        && !(read.mode() == ReplicaMessage.ReadMode.FULL
+                                && DocumentClients.isTenantDocument(read.key()))
                         && !DocumentClients.isDocument(read.key())
                         && !SdkClients.isCounter(read.key()));
         if (mustStayLocal) {

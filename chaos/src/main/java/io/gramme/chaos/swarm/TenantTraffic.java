@@ -23,7 +23,7 @@ import java.util.Set;
 final class TenantTraffic {
     static final int MAX_VALUE_BYTES = 300;
     /** The second one has documents. The last one is never dropped. */
-    static final List<String> BUCKETS = List.of("tenant", "tenant-documents", "tenant-kept");
+    static final List<String> BUCKETS = List.of("tenant", DocumentClients.TENANT_BUCKET, "tenant-kept");
 
     private static final int KEYS = 8;
     private static final int FLOOD_REQUESTS = TenantSteps.INFLIGHT_LIMIT + 8;
