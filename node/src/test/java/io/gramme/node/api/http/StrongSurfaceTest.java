@@ -102,7 +102,9 @@ class StrongSurfaceTest {
         String rateLimited = createToken("narrow", "'allow':['read','write'],'bytes':'64KiB/s'");
         data.expect(204, "PUT " + KEY + " " + "v".repeat(600_000), "Authorization", rateLimited);
 
-        for (String line : CHANGES) {
+        // A token in debt may still renew and release its leases.
+        for (String line :
+                CHANGES.stream().filter(change -> !change.contains("?token=")).toList()) {
             data.expectRejected(429, "rate-limited", line, "Authorization", rateLimited, "Gramme-Repeat", "false");
             assertProblem(
                     data.send(line, "Authorization", rateLimited, "Gramme-Repeat", "true"),
