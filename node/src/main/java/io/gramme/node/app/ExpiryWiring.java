@@ -3,6 +3,7 @@ package io.gramme.node.app;
 import io.gramme.node.base.background.Background;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.buckets.BucketEditor;
+import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.membership.ClusterViews;
 import io.gramme.node.replication.coordinator.shard.Quotas;
 import io.gramme.node.replication.expiry.EarlyPurge;
@@ -37,8 +38,11 @@ final class ExpiryWiring {
     static ShardService earlyPurge(ExpiryService.Ports ports, BucketEditor buckets, NodeShard shard, ShardPurge purge) {
         Quotas quotas = shard.coordinator().shard().quotas;
         Function<Storage, List<byte[]>> shortOfSpace = storage -> buckets.list().stream()
+                .filter(entry -> quotas.countsIndexes())
+                // Emptying a small value frees no disk space, but purging a document does.
+                .filter(entry -> quotas.isHalfFull(entry.bucket())
+                        || (storage.isDiskFull() && entry.settings().siblings() == BucketSettings.Siblings.MERGE))
                 .map(BucketEditor.Entry::bucket)
-                .filter(bucket -> quotas.countsIndexes() && (storage.isDiskFull() || quotas.isHalfFull(bucket)))
                 .toList();
         EarlyPurge early = new EarlyPurge(ports, shortOfSpace, purge::purgeEarly, shard.ownPartitions());
         return new ShardService(store -> early.open(store.records()), (before, after) -> {}, early::stop);
