@@ -39,7 +39,7 @@ public final class MemoryBudget {
     /** A waiting request keeps what its connection had read, and may keep its place among the requests in flight. */
     private static final long HEAP_BYTES_PER_WAITER = 2 << 20;
 
-    /** What a node holds outside the pools, such as its metrics, buffers and recently read records. */
+    /** The heap that a node uses outside the pools, such as its metrics, buffers and recently read records. */
     private static final long UNCOUNTED_BYTES = 64 << 20;
 
     private static final int MIN_SMALL_HOLDS = 128;

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class IndexRegistry {
     static final int MAX_PER_BUCKET = 8;
 
-    /** What a token for the largest number of buckets can define, and a reserve for the other tokens. */
+    /** The indexes of a token with the largest number of buckets, and a reserve for the other tokens. */
     static final long MAX_INDEXES = FairSlots.withReserve(256);
 
     /** The gossip announcement kind. Must never change. */

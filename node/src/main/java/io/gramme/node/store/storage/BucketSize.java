@@ -12,7 +12,7 @@ public record BucketSize(
         long keys, long bytes, long tombstones, long tombstoneBytes, long bookkeepingBytes, long indexBytes) {
     public static final BucketSize EMPTY = new BucketSize(0, 0, 0, 0, 0, 0);
 
-    /** What the storage index and the name index need for a record, besides one copy of its key. */
+    /** A record's size in the storage index and the name index, besides one copy of its key. */
     public static final int INDEX_BYTES_PER_KEY = 32;
 
     public BucketSize plus(BucketSize other) {

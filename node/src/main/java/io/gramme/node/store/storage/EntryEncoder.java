@@ -13,7 +13,7 @@ final class EntryEncoder {
     /** Records up to this size are encoded in a reused buffer, and then copied to an array of their exact size. */
     private static final int MAX_REUSED_BUFFER_BYTES = 128 << 10;
 
-    /** What even a new record needs besides its content, and therefore does not count as bookkeeping. */
+    /** The size of a new record without its content, which does not count as bookkeeping. */
     private static final int BASE_RECORD_BYTES = 24;
 
     private final ByteSink encoder = new ByteSink(0);

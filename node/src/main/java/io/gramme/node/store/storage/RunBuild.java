@@ -48,7 +48,7 @@ public final class RunBuild {
     }
 
     /**
-     * What a merge reads and what it leaves out.
+     * The inputs of a merge, and the entries that it omits.
      *
      * @param inputs adjacent runs, oldest first
      * @param droppedIndexes the ids of the secondary indexes whose entries are discarded

@@ -19,7 +19,7 @@ import java.util.Map;
  * repeats the fill's current partition, so the saved size omits that partition.
  */
 public final class TermIndexSizes {
-    /** What a sorted run needs for an entry, besides its term and key. */
+    /** An entry's size in a sorted run, besides its term and key. */
     public static final int BYTES_PER_ENTRY = 8;
 
     private final Map<TermIndex, Size> sizes = new LinkedHashMap<>();

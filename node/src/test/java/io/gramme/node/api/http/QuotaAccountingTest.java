@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a quota counts: index entries do, and the bookkeeping of records does not. JSON has single quotes. */
+/** A quota counts index entries, but not the bookkeeping of records. JSON has single quotes. */
 @Tag("full")
 class QuotaAccountingTest {
     private static final int BATCH_KEYS = 50;
@@ -36,7 +36,7 @@ class QuotaAccountingTest {
 
     private SimHttpCluster cluster;
 
-    /** A kind of key: its bucket's siblings, and what its operations in a batch add. */
+    /** A kind of key: its bucket's siblings, and the extra members of its operations in a batch. */
     enum Kind {
         PLAIN("keep", ""),
         LWW("lww", ""),

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a token that is restricted to buckets can take from a cluster, and what it can see and change. */
+/** The share of a cluster and the authority of a token that is restricted to buckets. */
 @Tag("full")
 class SharedClusterRouteTest {
     private static final String CITY = json(" {'fields':['/city']}");

@@ -132,7 +132,7 @@ final class SmallVolume {
                 isFull = statuses.contains(507);
                 regions.run(Duration.ofMillis(statuses.contains(503) ? 100 : 10));
             }
-            // A full node first frees what it can.
+            // A full node first frees as much space as it can.
             regions.run(Duration.ofSeconds(6));
         }
         sampleUsage();

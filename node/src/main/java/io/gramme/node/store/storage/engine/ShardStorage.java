@@ -348,7 +348,7 @@ final class ShardStorage implements Storage, MerkleTrees {
         return terms != null && terms.isBehindWithMarkers(group);
     }
 
-    /** Without room for a merge, background work does not wait for one, because it may be what frees that room. */
+    /** Without room for a merge, background work does not wait for one, because that work may free the room. */
     private boolean awaitsMerge(GroupStore group) {
         return log.diskSpace().hasRoomToCopy(group.index().runBytes()) && isBehindWithMarkers(group);
     }

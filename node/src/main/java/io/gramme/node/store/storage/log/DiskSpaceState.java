@@ -77,7 +77,7 @@ public record DiskSpaceState(
         return space.totalBytes() == 0 || bytes <= space.bytesForNewFiles() - compactionFloorBytes(reserveBytes) / 2;
     }
 
-    /** The space that deletes can use without taking what the largest merge needs. It can be negative. */
+    /** The space that deletes can use without taking the room for the largest merge. It can be negative. */
     public long slackBytes() {
         return space.totalBytes() == 0
                 ? Long.MAX_VALUE
