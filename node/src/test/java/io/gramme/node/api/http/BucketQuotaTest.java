@@ -279,8 +279,9 @@ class BucketQuotaTest {
         int keys = tenants.fill(0, Kind.PLAIN, 0);
         tenants.cluster.run(Duration.ofMinutes(5));
         assertThat(tenants.usage(0, "plain").path("keys").asInt()).isEqualTo(keys);
+        tenants.set(0, "plain", "{'quota':'1MiB'}");
 
-        client.send("PUT /v1/kv/plain/k first", "Idempotency-Key", "first");
+        client.expect(204, "PUT /v1/kv/plain/k first", "Idempotency-Key", "first");
 
         client.expect(404, "GET /v1/kv/plain/k");
     }
