@@ -61,7 +61,7 @@ class SentOnceIT {
                     receivedMethods.add(requestLine[0]);
                 }
             } catch (IOException e) {
-                return;
+                // A client that closes may leave a connection without a request. The loop ends when the server closes.
             }
         }
     }
