@@ -81,6 +81,11 @@ class RemovalMatrixTest {
         check(new Cell(removal, Kind.PLAIN, true, false, true, false), 54 << 20);
     }
 
+    @Test
+    void anIdleNodeThatDoesNotPackFreesTheSpaceOfMovedPartitions() {
+        check(new Cell(Removal.MOVE_AWAY, Kind.PLAIN, false, false, false, false), BUCKET_BYTES);
+    }
+
     /** Release 0.7.0 kept no room for merges, and another program can take it. */
     @Test
     void aDiskWithoutRoomToMergeACollectionAcceptsPutsAndDeletesUntilItIsFull() {
@@ -113,7 +118,7 @@ class RemovalMatrixTest {
         long usedBytes = volume.usedBytes();
         long bucketBytes = volume.bucketBytes();
 
-        begin(volume, cell.removal);
+        begin(volume, cell);
         if (cell.killed) {
             volume.awaitBucketBytes(
                     cell.removal == Removal.DELETE || cell.removal == Removal.CLEAR
@@ -141,16 +146,17 @@ class RemovalMatrixTest {
         return removal == Removal.CLEAR ? 200 : 4;
     }
 
-    private static void begin(SmallVolume volume, Removal removal) {
-        switch (removal) {
-            case DELETE, CLEAR -> volume.delete(0.5, concurrency(removal));
+    private static void begin(SmallVolume volume, Cell cell) {
+        switch (cell.removal) {
+            case DELETE, CLEAR -> volume.delete(0.5, concurrency(cell.removal));
             case EXPIRY -> {}
             case DROP_INDEX -> volume.client().expect(200, "DELETE /v1/indexes/big/tags");
             case DROP_BUCKET -> {
                 volume.client().send("PATCH /v1/buckets/big {\"state\":\"closed\"}");
                 volume.client().expect(200, "PATCH /v1/buckets/big {\"state\":\"dropped\"}");
             }
-            case MOVE_AWAY -> volume.addNode();
+            // While a disk has ample space, compaction leaves the segments that are still half live.
+            case MOVE_AWAY -> volume.addNode(cell.atWatermark ? 1 : 2);
         }
         volume.run(Duration.ZERO);
     }

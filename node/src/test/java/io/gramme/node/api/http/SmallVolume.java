@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gramme.node.app.RegionFixture;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.ring.plan.Edit;
+import io.gramme.ring.plan.JoiningNode;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -193,9 +194,13 @@ final class SmallVolume {
         }
     }
 
-    /** Moves half of the partitions to a new node with a large disk. */
-    void addNode() {
-        regions.commit(0, new Edit.Join(regions.joiningNode(regions.startNode("eu"))));
+    /** Adds a node with a large disk, which takes this many partitions for each one that stays. */
+    void addNode(int weight) {
+        JoiningNode node = regions.joiningNode(regions.startNode("eu"));
+        regions.commit(
+                0,
+                new Edit.Join(new JoiningNode(
+                        node.id(), node.name(), node.zone(), weight * node.weight(), node.addresses(), node.region())));
     }
 
     void killAndRestart() {

@@ -393,8 +393,15 @@ public final class Engine {
         }
     }
 
-    /** Asynchronously reports the store's current size to the metrics. Callable from any thread. */
+    /**
+     * Asynchronously reports the store's current size to the metrics. It also looks for dead segments if the packer has
+     * no ticks that do so, because a few small removals can free many segments without sealing one. Callable from any
+     * thread.
+     */
     public void reportSize() {
+        if (!ports.compression().isAvailable()) {
+            ports.background().execute(compactor::checkForWork);
+        }
         StorageSizeCollector.start(context, shards, () -> {});
     }
 
