@@ -102,7 +102,7 @@ public final class IndexCommand {
                             ExitCodes.TIMEOUT, progress + "; the build continues", listCommand(bucket));
                 }
                 String pace = ProgressBar.formatPace(status);
-                bar.show(pace.isEmpty() ? progress : "building: " + pace);
+                bar.show(status.path("paused").asText(pace.isEmpty() ? progress : "building: " + pace));
                 Await.pause(POLL_INTERVAL);
                 CliResponse response = cli.send(CliRequest.get(path));
                 if (!response.isRetryable()) {
@@ -135,6 +135,11 @@ public final class IndexCommand {
             if (hasOverflowed(status)) {
                 cli.console()
                         .warn("finds in " + describe(bucket, name) + " fail, and name the keys that cannot be indexed");
+            }
+            if (status.has("paused")) {
+                cli.console()
+                        .warn(describe(bucket, name) + ": "
+                                + status.path("paused").asText());
             }
             IndexProbe.explainArrays(cli, status);
         }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "Shows the keys, bytes, requests and quota of each bucket in this region, with or without settings.",
             "Sizes are those of one uncompressed copy. A quota counts SIZE, less the bookkeeping of the records, and INDEXES."
                     + " Requests and refusals count since each node started. A bucket"
-                    + " is refused on a node at 100%% of that node's part of the quota."
+                    + " is refused on a node at 100 percent of that node's part of the quota."
         })
 public final class UsageCommand implements Callable<Integer> {
     private final CliContext cli;

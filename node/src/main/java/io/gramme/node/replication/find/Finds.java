@@ -162,4 +162,10 @@ public final class Finds {
         ShardStore store = shard.store();
         return store == null ? null : store.records().storage().terms().buildProgress(index.id());
     }
+
+    /** Explains why this shard's own build waits for an operator, or returns {@code null} if it does not. */
+    public @Nullable String buildObstacle(IndexSpec index) {
+        ShardStore store = shard.store();
+        return store == null ? null : store.records().storage().terms().buildObstacle(index);
+    }
 }

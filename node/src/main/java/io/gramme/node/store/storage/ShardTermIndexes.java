@@ -15,9 +15,9 @@ public interface ShardTermIndexes {
     ShardTermIndexes NONE = new ShardTermIndexes() {};
 
     /**
-     * Sets the indexes that the store is to have; {@link #work} builds them, and merges discard all others. Until the first call, the store
-     * maintains those that it had at its last flush. Once it has an index, releases below feature level 5 cannot read
-     * the store.
+     * Sets the indexes that the store is to have; {@link #work} builds them, and merges discard all others. Until
+     * the first call, the store maintains those that it had at its last flush. Once it has an index, releases below
+     * feature level 5 cannot read the store.
      */
     default void define(Set<IndexSpec> wanted) {}
 
@@ -35,6 +35,11 @@ public interface ShardTermIndexes {
 
     /** The progress of this shard's build of an index, or {@code null} if none is running or it has just begun. */
     default Pace.@Nullable Estimate buildProgress(long indexId) {
+        return null;
+    }
+
+    /** Explains why this shard's build of an index waits for an operator, or returns {@code null} if it does not. */
+    default @Nullable String buildObstacle(IndexSpec index) {
         return null;
     }
 

@@ -3037,6 +3037,7 @@ components:
         readyPartitions: {type: integer}
         partitions: {type: integer}
         pendingNodes: {type: array, items: {type: string}, description: The nodes that are still building or did not respond.}
+        paused: {type: string, description: "Why the responding node's build waits for an operator: a nearly full disk, or the bucket's quota."}
         progress: {type: number, description: "While the responding node builds the index, its finished part, from 0 to 1."}
         progressPerSecond: &progressPerSecond {type: number, description: The recent rate of `progress`.}
         remainingSeconds: &remainingSeconds {type: integer, format: int64, description: The remaining time at that rate.}

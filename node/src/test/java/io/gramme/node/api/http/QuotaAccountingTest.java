@@ -278,6 +278,9 @@ class QuotaAccountingTest {
         cluster.run(Duration.ofMinutes(11));
 
         assertThat(used()).isBetween(2.0, 2.2);
+        assertThat(client().send("GET /v1/indexes/b/by-a").text())
+                .contains("the build waits on n1: the bucket has used twice its quota")
+                .doesNotContain("remainingSeconds");
         assertThat(cluster.admin(0).get("/health/cluster").json().findValuesAsText("reason"))
                 .isEmpty();
         set("{'quota':'1MiB'}");

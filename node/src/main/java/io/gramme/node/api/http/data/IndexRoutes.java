@@ -235,7 +235,14 @@ public final class IndexRoutes {
                     .put("overflow", status.hasOverflowed())
                     .put("readyPartitions", status.readyPartitions())
                     .put("partitions", status.partitions());
-            Json.putPace(json, finds.buildProgress(spec));
+            String obstacle = finds.buildObstacle(spec);
+            if (obstacle == null) {
+                Json.putPace(json, finds.buildProgress(spec));
+            } else {
+                json.put(
+                        "paused",
+                        "the build waits on " + services.views().current().selfName() + ": " + obstacle);
+            }
             Set<String> pending = new TreeSet<>(withoutDefinition);
             pending.addAll(status.pendingNodes());
             pending.forEach(json.putArray("pendingNodes")::add);

@@ -195,7 +195,10 @@ final class VersionAssigner {
             case HINTS_FULL -> Failures.refused(Reason.DISK_FULL, "no space left for hints", RETRY_AFTER_MILLIS, route);
             case OVERLOADED ->
                 Failures.refused(
-                        Reason.OVERLOADED, "too many writes are waiting for the disk", RETRY_AFTER_MILLIS, route);
+                        Reason.OVERLOADED,
+                        "too many writes are waiting for the disk; if this persists on a nearly full disk, free some space or drop an index",
+                        RETRY_AFTER_MILLIS,
+                        route);
             case TOO_LARGE ->
                 Failures.refused(
                         Reason.VALUE_TOO_LARGE,

@@ -164,12 +164,29 @@ final class GroupedTermIndexes implements ShardTermIndexes {
         return new Step(0, finished);
     }
 
-    /** The fill must not take the space that clients' writes need. */
     private boolean mayFill(GroupStore group, TermIndex index) {
-        return group.names().isComplete()
-                && (group.wasRebuilt || !isPaused.test(index.spec().bucket()))
-                && group.allWritesKnowTheIndexes()
-                && !shard.log().diskSpace().isNearlyFull();
+        return group.names().isComplete() && group.allWritesKnowTheIndexes() && obstacle(group, index) == null;
+    }
+
+    @Override
+    public @Nullable String buildObstacle(IndexSpec spec) {
+        for (GroupStore group : shard.isClosed() ? List.<GroupStore>of() : shard.ownedGroups()) {
+            TermIndex index = group.terms().get(spec.id());
+            if (index != null && index.state() == State.FILLING) {
+                return obstacle(group, index);
+            }
+        }
+        return null;
+    }
+
+    /** The fill must not take the space that clients' writes need. */
+    private @Nullable String obstacle(GroupStore group, TermIndex index) {
+        if (shard.log().diskSpace().isNearlyFull()) {
+            return "its disk is nearly full; free some space, or drop the index";
+        }
+        return !group.wasRebuilt && isPaused.test(index.spec().bucket())
+                ? "the bucket has used twice its quota there; raise the quota, delete keys, or drop the index"
+                : null;
     }
 
     private long workOn(GroupStore group, TermIndex index, int maxBytes) {
