@@ -10,6 +10,7 @@ import io.gramme.cli.api.ConcurrentQueries;
 import io.gramme.cli.api.Member;
 import io.gramme.cli.api.PrintableName;
 import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.command.PrivateFiles;
 import io.gramme.cli.output.Json;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Diagnostics collected concurrently from all nodes. The bundle contains only data that operators may see: none of the
@@ -37,6 +39,7 @@ record DebugBundle(List<Part> parts) {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration TOTAL_TIMEOUT = Duration.ofMinutes(2);
     private static final String THREADS_ROUTE = "/v1/admin/threads";
+    private static final String CONFIG_ROUTE = "/v1/admin/config";
     private static final String LOG_ROUTE = "/v1/admin/log";
     private static final String SLOW_ROUTE = "/v1/admin/slow?limit=1000";
 
@@ -48,7 +51,7 @@ record DebugBundle(List<Part> parts) {
         FILE_BY_ROUTE.put("/health/ready", "ready.json");
         FILE_BY_ROUTE.put("/v1/admin/cluster", "cluster.json");
         FILE_BY_ROUTE.put("/v1/admin/ring", "ring.json");
-        FILE_BY_ROUTE.put("/v1/admin/config", "config.json");
+        FILE_BY_ROUTE.put(CONFIG_ROUTE, "config.json");
         FILE_BY_ROUTE.put("/v1/admin/events", "events.json");
         FILE_BY_ROUTE.put("/v1/admin/audit?since=7d", "audit.json");
         FILE_BY_ROUTE.put("/v1/admin/hints", "hints.json");
@@ -84,6 +87,9 @@ record DebugBundle(List<Part> parts) {
             log.txt         recent log lines of level info and above
             threads.txt     a thread dump
 
+            If a node did not respond, this-machine/ has the settings (config.txt) and the end of the log (log.txt)
+            of each node that is installed on the machine where the bundle was made.
+
             """;
 
     /**
@@ -94,8 +100,31 @@ record DebugBundle(List<Part> parts) {
      */
     record Part(String node, Map<String, byte[]> files, String missingFiles) {}
 
-    /** @throws CommandFailure if no node responds, or the access token lacks admin permission */
-    static DebugBundle collect(CliContext cli) {
+    /**
+     * Queries the nodes, and adds the files on this machine unless all of them respond.
+     *
+     * @param directory a node's directory whose files are added in any case
+     * @throws CommandFailure if the access token lacks admin permission, or there is nothing to collect
+     */
+    static DebugBundle collect(CliContext cli, @Nullable Path directory) {
+        List<Path> directories = LocalFiles.directories(directory);
+        List<Part> parts = new ArrayList<>();
+        try {
+            parts.addAll(queryNodes(cli));
+        } catch (CommandFailure failure) {
+            if (directories.isEmpty() || failure.exitCode() == ExitCodes.AUTH) {
+                throw failure;
+            }
+            parts.add(new Part("cluster", Map.of(), String.valueOf(failure.getMessage())));
+        }
+        boolean isComplete = parts.stream().allMatch(part -> part.missingFiles().isEmpty());
+        if (directory != null || !isComplete) {
+            directories.forEach(local -> parts.add(LocalFiles.collect(local)));
+        }
+        return new DebugBundle(parts);
+    }
+
+    private static List<Part> queryNodes(CliContext cli) {
         AdminClient admin = AdminClient.of(cli, cli.http(TIMEOUT), null);
         CliResponse accessProbe = admin.get(THREADS_ROUTE);
         if (accessProbe.status() == 401 || accessProbe.status() == 403) {
@@ -105,11 +134,11 @@ record DebugBundle(List<Part> parts) {
         List<Member> members = new ArrayList<>(Member.sortedByName(cluster.members()));
         members.addAll(Member.sortedByName(cluster.unjoined()));
         Map<String, Integer> keyNumbers = new HashMap<>();
-        return new DebugBundle(ConcurrentQueries.queryAll(
+        return ConcurrentQueries.queryAll(
                 members,
                 TOTAL_TIMEOUT,
                 member -> collectPart(admin, member, keyNumbers),
-                member -> new Part(member.name(), Map.of(), "it took too long")));
+                member -> new Part(member.name(), Map.of(), "it took too long"));
     }
 
     private static Part collectPart(AdminClient admin, Member member, Map<String, Integer> keyNumbers) {
@@ -140,6 +169,7 @@ record DebugBundle(List<Part> parts) {
             case LOG_ROUTE -> formatLines(response.json().path("lines"), "");
             case THREADS_ROUTE -> formatThreads(response.json().path("threads"));
             case SLOW_ROUTE -> Json.pretty(redactKeys(response.json(), keyNumbers)) + "\n";
+            case CONFIG_ROUTE -> Json.pretty(((ObjectNode) response.json()).without("shared")) + "\n";
             case "/metrics" -> new String(response.body(), StandardCharsets.UTF_8);
             default -> Json.pretty(response.json()) + "\n";
         };

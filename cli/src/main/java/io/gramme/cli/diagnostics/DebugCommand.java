@@ -16,6 +16,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Collects diagnostics for support requests. */
@@ -48,14 +49,21 @@ public final class DebugCommand {
                             description =
                                     "The zip file to create (default: gramme-debug-TIME.zip in the current directory).")
                     @Nullable
-                    Path outputPath)
+                    Path outputPath,
+            @Option(
+                            names = "--dir",
+                            paramLabel = "DIR",
+                            description =
+                                    "Adds the settings and the log in this node's directory (default: those on this machine, if a node does not respond).")
+                    @Nullable
+                    Path directory)
             throws IOException {
         Path file =
                 outputPath == null ? Path.of(FILE_NAME_FORMAT.format(LocalDateTime.now(ZoneOffset.UTC))) : outputPath;
         if (Files.exists(file)) {
             throw CommandFailure.usage(file + " already exists", "choose a different file name");
         }
-        DebugBundle bundle = DebugBundle.collect(cli);
+        DebugBundle bundle = DebugBundle.collect(cli, directory);
         bundle.write(file);
         ObjectNode document = Json.object().put("file", file.toString()).put("bytes", Files.size(file));
         TextTable table = new TextTable("NODE", "FILES", "MISSING");
