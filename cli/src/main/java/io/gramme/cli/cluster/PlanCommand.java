@@ -11,6 +11,7 @@ import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
+import io.gramme.cli.setup.CaKeyWarning;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -124,6 +125,9 @@ public final class PlanCommand {
         CliResponse response = send(connect(), kind, body);
         JsonNode plan = response.json();
         show(plan);
+        if (kind.equals("leave") || kind.equals("replace")) {
+            CaKeyWarning.printIfRemoved(cli, body.path("node").asText());
+        }
         cli.console()
                 .suggestNext(nextStep(plan) + "; the plan is stored only on " + AdminClient.responderName(response));
         return ExitCodes.OK;

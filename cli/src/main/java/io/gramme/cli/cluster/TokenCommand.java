@@ -6,6 +6,7 @@ import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.Member;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -17,6 +18,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,7 +28,7 @@ import picocli.CommandLine.Parameters;
 /** Manages access tokens at runtime. */
 @Command(name = "token", description = "Creates, lists and revokes access tokens while the cluster is running.")
 public final class TokenCommand {
-    static final String ROUTE = "/v1/admin/tokens";
+    public static final String ROUTE = "/v1/admin/tokens";
 
     private final CliContext cli;
 
@@ -63,7 +66,7 @@ public final class TokenCommand {
             description = "Lists the tokens that are not revoked, with their permissions, limits and last use.")
     int list() {
         ObjectNode document = Json.object();
-        List<ObjectNode> tokens = fetchTokens();
+        List<ObjectNode> tokens = fetchTokens(AdminClient.of(cli));
         tokens.forEach(document.putArray("tokens")::add);
         cli.console().document(document, () -> table(tokens));
         if (tokens.isEmpty()) {
@@ -72,27 +75,65 @@ public final class TokenCommand {
         return ExitCodes.OK;
     }
 
-    /** Merges the lists of all live nodes, because last use and configured tokens are local to each node. */
-    private List<ObjectNode> fetchTokens() {
-        Map<String, ObjectNode> tokensByKey = new TreeMap<>();
-        for (LiveMember member : LiveMember.all(cli, null)) {
-            CliResponse response = member.admin().get(ROUTE);
+    /** Whether an entry of a node's list is defined in that node's configuration. */
+    public static boolean isConfigured(JsonNode token) {
+        return token.path("from").asText().equals("configuration");
+    }
+
+    /** Describes all that distinguishes two configured tokens of one name, without revealing them. */
+    public static String definition(JsonNode token) {
+        String buckets = String.join(",", new TreeSet<>(Json.strings(token.path("buckets"))));
+        return String.join(",", Json.strings(token.path("allow")))
+                + (buckets.isEmpty() ? "" : " for " + buckets)
+                + (formatLimits(token).equals("-") ? "" : " at " + formatLimits(token))
+                + (token.has("fingerprint")
+                        ? " with fingerprint " + token.path("fingerprint").asText()
+                        : "");
+    }
+
+    /** Returns the lists of these members and of the running nodes that have not joined the ring, by name. */
+    private Map<String, JsonNode> fetchLists(AdminClient admin, List<Member> members) {
+        List<Member> nodes = new ArrayList<>(members);
+        admin.fetchStatus().unjoined().stream().filter(Member::isAlive).forEach(nodes::add);
+        Map<String, JsonNode> lists = new TreeMap<>();
+        for (Member node : nodes) {
+            CliResponse response = admin.connectTo(node).get(ROUTE);
             if (response.problemType().equals("no-such-route")) {
                 cli.console()
-                        .warn(member.name()
-                                + " runs an older release that accepts only the tokens in its configuration");
-                continue;
+                        .warn(node.name() + " runs an older release that accepts only the tokens in its configuration");
+            } else {
+                lists.put(node.name(), response.orFail().json().path("tokens"));
             }
-            for (JsonNode token : response.orFail().json().path("tokens")) {
+        }
+        return lists;
+    }
+
+    /**
+     * Merges the lists of all live nodes, because last use and configured tokens are local to each node. A configured
+     * token that not all of them have names its nodes in {@code onlyOn}.
+     */
+    private List<ObjectNode> fetchTokens(AdminClient admin) {
+        Map<String, ObjectNode> tokensByKey = new TreeMap<>();
+        Map<String, JsonNode> lists = fetchLists(admin, LiveMember.select(cli, admin, null));
+        lists.forEach((node, list) -> {
+            for (JsonNode token : list) {
                 String key = token.path("name").asText() + " "
-                        + token.path("created").asText();
+                        + (isConfigured(token)
+                                ? definition(token)
+                                : token.path("created").asText());
                 ObjectNode merged = tokensByKey.computeIfAbsent(key, absentKey -> (ObjectNode) token);
                 String lastUsed = token.path("lastUsed").asText();
                 if (lastUsed.compareTo(merged.path("lastUsed").asText()) > 0) {
                     merged.put("lastUsed", lastUsed);
                 }
+                if (isConfigured(token)) {
+                    merged.withArray("onlyOn").add(node);
+                }
             }
-        }
+        });
+        tokensByKey.values().stream()
+                .filter(token -> token.path("onlyOn").size() == lists.size())
+                .forEach(token -> token.remove("onlyOn"));
         List<ObjectNode> sorted = new ArrayList<>(tokensByKey.values());
         sorted.sort(Comparator.comparing(token -> token.path("name").asText()));
         return sorted;
@@ -102,7 +143,9 @@ public final class TokenCommand {
         TextTable table =
                 new TextTable("NAME", "ALLOW", "BUCKETS", "LIMITS", "CREATED", "BY", "EXPIRES", "LAST USED", "STATE");
         for (JsonNode token : tokens) {
-            boolean configured = token.path("from").asText().equals("configuration");
+            String nodes = token.has("onlyOn")
+                    ? " of " + joinNames(token.path("onlyOn")).replace(" ", "")
+                    : "";
             table.row(
                     token.path("name").asText(),
                     joinNames(token.path("allow")).replace(" ", ""),
@@ -110,7 +153,7 @@ public final class TokenCommand {
                             ? "all"
                             : joinNames(token.path("buckets")).replace(" ", ""),
                     formatLimits(token),
-                    configured ? "configuration" : formatTime(token, "created"),
+                    isConfigured(token) ? "configuration" + nodes : formatTime(token, "created"),
                     token.path("createdBy").asText("-"),
                     formatTime(token, "expires"),
                     formatTime(token, "lastUsed"),
@@ -146,15 +189,42 @@ public final class TokenCommand {
             throw CommandFailure.usage("give the token's name, not the token itself", "gramme token list");
         }
         String path = ROUTE + "/" + KeyName.percentEncode(name) + (force ? "?force=true" : "");
-        JsonNode response = AdminClient.of(cli)
-                .send(new CliRequest("DELETE", path, Map.of(), null))
-                .orFail()
-                .json();
+        AdminClient admin = AdminClient.of(cli);
+        // Ask first, because the token may be the caller's own.
+        String configuredOn = nodesConfiguring(name, admin);
+        CliResponse deletion = admin.send(new CliRequest("DELETE", path, Map.of(), null));
+        if (!configuredOn.isEmpty() && (deletion.isSuccess() || deletion.status() == 404)) {
+            throw new CommandFailure(
+                    ExitCodes.CONFLICT,
+                    name + " still works, because it is defined in the configuration of " + configuredOn,
+                    "remove it from auth.tokens or auth.tokensFile there, then send SIGHUP to each of these nodes");
+        }
+        JsonNode response = deletion.orFail().json();
         cli.console().document(response, () -> "");
         if (cli.console().isTable()) {
             cli.console().note("revoked " + name);
         }
         printWarnings(cli, response);
         return ExitCodes.OK;
+    }
+
+    /** Names the nodes whose configuration defines a token. A node that fails must not prevent a revocation. */
+    private String nodesConfiguring(String name, AdminClient admin) {
+        try {
+            List<Member> live = admin.fetchStatus().members().stream()
+                    .filter(Member::isAlive)
+                    .toList();
+            return fetchLists(admin, live).entrySet().stream()
+                    .filter(list -> list.getValue()
+                            .valueStream()
+                            .anyMatch(token -> isConfigured(token)
+                                    && token.path("name").asText().equals(name)))
+                    .map(Map.Entry::getKey)
+                    .collect(Collectors.joining(", "));
+        } catch (CommandFailure failure) {
+            cli.console()
+                    .warn("cannot check whether a node's configuration defines " + name + ": " + failure.getMessage());
+            return "";
+        }
     }
 }

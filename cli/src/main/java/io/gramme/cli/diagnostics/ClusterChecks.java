@@ -38,6 +38,7 @@ public final class ClusterChecks {
         Map<String, List<String>> nodesByVersion = new TreeMap<>();
         Map<String, List<String>> nodesByClusterName = new TreeMap<>();
         Map<String, List<String>> nodesByProblem = new TreeMap<>();
+        SettingsComparison settings = new SettingsComparison();
         double skewSeconds = 0;
         long pendingHints = 0;
         for (Member member : Member.sortedByName(cluster.members())) {
@@ -62,27 +63,51 @@ public final class ClusterChecks {
                             .computeIfAbsent(view.clusterName(), newName -> new ArrayList<>())
                             .add(name);
                 }
-                for (String problem : problemsOf(view)) {
-                    nodesByProblem
-                            .computeIfAbsent(problem, newProblem -> new ArrayList<>())
-                            .add(name);
-                }
+                addProblems(name, view, nodesByProblem);
                 Metrics metrics = node.fetchMetrics();
                 findings.addAll(checkCounters(name, metrics));
-                findings.addAll(checkSetup(name, node.get("/v1/admin/config")));
+                CliResponse config = node.get("/v1/admin/config");
+                findings.addAll(checkSetup(name, config));
+                settings.add(name, node, config);
                 skewSeconds = Math.max(skewSeconds, Math.abs(metrics.sum("gramme_clock_skew_seconds")));
                 pendingHints += Math.round(metrics.sum("gramme_hints_pending"));
             } catch (CommandFailure failure) {
                 findings.add(unreachable(member, failure));
             }
         }
+        findings.addAll(checkUnjoined(cluster, settings, nodesByProblem));
         findings.addAll(checkHealth(nodesByProblem));
+        findings.addAll(settings.findings());
         findings.add(checkClusterNames(nodesByClusterName));
         findings.add(checkVersions(nodesByVersion));
         findings.addAll(checkFeatureLevel());
         findings.add(checkClocks(skewSeconds));
         findings.add(checkHints(pendingHints));
         return findings;
+    }
+
+    /** Spares and other nodes that have not joined the ring serve clients too, with their own settings. */
+    private List<Finding> checkUnjoined(
+            ClusterStatus cluster, SettingsComparison settings, Map<String, List<String>> nodesByProblem) {
+        List<Finding> findings = new ArrayList<>();
+        for (Member member : cluster.unjoined().stream().filter(Member::isAlive).toList()) {
+            try {
+                AdminClient node = admin.connectTo(member);
+                settings.add(member.name(), node, node.get("/v1/admin/config"));
+                addProblems(member.name(), node.fetchStatus(), nodesByProblem);
+            } catch (CommandFailure failure) {
+                findings.add(Finding.warn("node " + member.name(), "not checked: " + failure.getMessage(), ""));
+            }
+        }
+        return findings;
+    }
+
+    private static void addProblems(String name, ClusterStatus view, Map<String, List<String>> nodesByProblem) {
+        for (String problem : problemsOf(view)) {
+            nodesByProblem
+                    .computeIfAbsent(problem, newProblem -> new ArrayList<>())
+                    .add(name);
+        }
     }
 
     private static Finding unreachable(Member member, CommandFailure failure) {

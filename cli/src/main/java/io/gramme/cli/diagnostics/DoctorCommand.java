@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
         name = "doctor",
         description = {
             "Checks this machine (open files, disk, fsync, ports) and the cluster, if it is reachable.",
-            "The cluster checks cover quorum, versions, clocks and hints. Exits with 10 if a check fails."
+            "The cluster checks cover quorum, settings, versions, clocks and hints. Exits with 10 if a check fails."
         })
 public final class DoctorCommand implements Callable<Integer> {
     private final CliContext cli;

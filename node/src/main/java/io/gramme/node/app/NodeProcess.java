@@ -236,6 +236,11 @@ final class NodeProcess {
             return node;
         }
 
+        /** Runs a task on the control loop after a delay. */
+        void schedule(long delayMillis, Runnable task) {
+            loops.get(0).execute(() -> loops.get(0).schedule(delayMillis, task));
+        }
+
         /** Checks the certificate files without waiting for the next periodic check. */
         void checkCertificate() {
             if (certificate != null) {
@@ -379,7 +384,7 @@ final class NodeProcess {
                 Path.of(config.node().dataDir()),
                 SnapshotCells.ALL);
         OperatorRoutes.Settings effectiveSettings = new OperatorRoutes.Settings(
-                loaded.settings(), Logging::setLevel, Logging::recentLines, Logging::setupWarnings);
+                loaded.settings(), loaded.parsed(), Logging::setLevel, Logging::recentLines, Logging::setupWarnings);
         NodeHttpSource source = new NodeHttpSource(node, snapshots, effectiveSettings);
         metrics.setClusterHealthSource(source::healthSample);
         return source;

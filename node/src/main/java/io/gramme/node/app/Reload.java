@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param configLoader reads the configuration again, from the same sources as at startup
  */
-record Reload(Supplier<ConfigResult> configLoader, @Nullable RotatingLogFile logFile) {
+record Reload(Supplier<ConfigResult> configLoader, @Nullable RotatingLogFile logFile, ConfigWatch watch) {
 
     void apply(NodeProcess.Running running) {
         Node node = running.node();
@@ -46,8 +46,9 @@ record Reload(Supplier<ConfigResult> configLoader, @Nullable RotatingLogFile log
         });
     }
 
-    private static void reloadTokens(Node node, List<Token> tokens) {
+    private void reloadTokens(Node node, List<Token> tokens) {
         if (node.metadataMaps.tokens().reconfigure(tokens)) {
+            watch.onTokensReloaded(tokens);
             node.events().resolve(NodeWarning.RELOAD_FAILED);
             node.events()
                     .report("reloaded the configured access tokens (" + tokens.size()

@@ -155,7 +155,7 @@ public final class SimNodes {
                 node,
                 snapshots,
                 new OperatorRoutes.Settings(
-                        loaded.settings(), Logging::setLevel, Logging::recentLines, loaded::warnings));
+                        loaded.settings(), loaded.parsed(), Logging::setLevel, Logging::recentLines, loaded::warnings));
         metrics.setClusterHealthSource(source::healthSample);
         GrammeConfig.Replication replication = config.replication();
         HttpAssembly.StaticServices services = new HttpAssembly.StaticServices(

@@ -28,6 +28,10 @@ public final class ConfigReference {
             `gramme config check` also loads the certificate into the TLS library, and warns if a listen address does
             not belong to the machine or the user cannot write to `node.dataDir`. Because the node may be running, it
             does not check whether the ports are free or whether the data directory matches the settings.
+
+            Settings that are marked *local* may differ between nodes. `gramme doctor` warns if any other setting or an
+            access token in a file differs; with admin permission, it also compares secrets, by fingerprints that are too
+            short to reveal them. A node whose files have changed since its start reports `config-changed`.
             """;
     private static final String TOKENS = """
 
@@ -66,9 +70,10 @@ public final class ConfigReference {
         String defaultCell = setting.defaultText().isEmpty() ? "empty" : "`" + setting.defaultText() + "`";
         return String.format(
                 Locale.ROOT,
-                "| `%s`<br>`%s` | %s | %s | %s |\n",
+                "| `%s`<br>`%s`%s | %s | %s | %s |\n",
                 setting.key(),
                 setting.environmentVariable(),
+                ParsedSettings.LOCAL.contains(setting) ? "<br>local" : "",
                 defaultCell,
                 setting.type().expected(),
                 setting.description());

@@ -10,7 +10,7 @@ public sealed interface ConfigResult {
      * @param settings all settings in order, for printing
      * @param warnings about settings that are allowed but risky; logged at startup
      */
-    record Loaded(GrammeConfig config, List<EffectiveSetting> settings, List<String> warnings)
+    record Loaded(GrammeConfig config, List<EffectiveSetting> settings, List<String> warnings, ParsedSettings parsed)
             implements ConfigResult {}
 
     /** There is at least one error, so the node does not start. */

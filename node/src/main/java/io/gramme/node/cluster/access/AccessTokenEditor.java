@@ -52,6 +52,7 @@ public interface AccessTokenEditor {
      * @param lastUsedMillis the time of its last use on this node, or 0 if it has not been used since startup
      */
     record ListedToken(
+            AccessTokenHash hash,
             AccessTokenSpec spec,
             boolean configured,
             String createdBy,

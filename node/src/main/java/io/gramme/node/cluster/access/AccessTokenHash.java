@@ -38,6 +38,11 @@ public final class AccessTokenHash implements Comparable<AccessTokenHash> {
         }
     }
 
+    /** Four hex digits, which tell two tokens apart, but are too few to confirm a guess. */
+    public String fingerprint() {
+        return HexFormat.of().formatHex(sha256, 0, 2);
+    }
+
     byte[] bytes() {
         return sha256;
     }

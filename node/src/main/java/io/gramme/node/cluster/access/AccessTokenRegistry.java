@@ -189,9 +189,16 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
     @Override
     public List<ListedToken> list() {
         long now = clock.wallMillis();
-        Stream<ListedToken> fromConfig = configured.values().stream()
-                .map(token ->
-                        new ListedToken(token.spec(), true, "", 0, 0, AccessTokenStatus.VALID, token.lastUsedMillis()));
+        Stream<ListedToken> fromConfig = configured.entrySet().stream()
+                .map(token -> new ListedToken(
+                        token.getKey(),
+                        token.getValue().spec(),
+                        true,
+                        "",
+                        0,
+                        0,
+                        AccessTokenStatus.VALID,
+                        token.getValue().lastUsedMillis()));
         Stream<ListedToken> created = map.entries().entrySet().stream()
                 .filter(stored -> !stored.getValue().isRevoked())
                 .map(entry -> toListedToken(entry.getKey(), entry.getValue(), now));
@@ -205,6 +212,7 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
     private ListedToken toListedToken(AccessTokenHash hash, AccessTokenEntry entry, long now) {
         AccessTokenState token = states.get(hash);
         return new ListedToken(
+                hash,
                 entry.spec(),
                 false,
                 entry.createdBy(),
@@ -399,7 +407,8 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
         if (next.equals(map.entries())) {
             String message = isConfigured(name)
                     ? name + " is defined in this node's configuration; remove it from the configuration of every node"
-                    : "there is no token " + Redaction.redact(name);
+                    : "there is no token " + Redaction.redact(name)
+                            + " on this node; gramme token list also shows those in other nodes' configurations";
             onEdited.accept(new Refused(isConfigured(name) ? Reason.CONFLICT : Reason.UNKNOWN, message));
         } else if (!force && lastAdminExpiry(next) < minAdminExpiry()) {
             onEdited.accept(new Refused(Reason.NO_ADMIN_LEFT, lastAdminMessage(name, lastAdminExpiry(next) > 0)));

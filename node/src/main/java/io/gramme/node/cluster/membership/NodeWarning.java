@@ -8,6 +8,14 @@ public enum NodeWarning {
     RELOAD_FAILED("reload-failed", false, "gramme config check on its machine, then send SIGHUP again"),
     LOG_FILE("log-file", false, "make log.file writable, then send SIGHUP again"),
     WRONG_REGION("wrong-region", false, "correct node.region, then gramme node restart on its machine"),
+    CONFIG_CHANGED(
+            "config-changed",
+            false,
+            "gramme config check, then gramme node restart on its machine; SIGHUP suffices for auth.tokens"),
+    IGNORED_SETTING(
+            "ignored-setting",
+            false,
+            "run that command and gramme plan commit, or put the ring's value into the node's configuration"),
     UNREADABLE_METADATA("unreadable-metadata", true, "gramme doctor shows each node's release; finish the upgrade"),
     STRAY_NODE("stray-node", true, "correct cluster.name and cluster.seeds on the other node, or stop it"),
     COPIED_DIRECTORY("copied-directory", true, "stop the node that was started on the copy"),

@@ -354,7 +354,7 @@ class TokenRouteTest {
     void aTokenGivenInPlaceOfItsNameIsNotRecorded() {
         createRoot();
         Response refused = admin(0, rootToken, "DELETE", TOKENS + "/" + rootToken, "");
-        assertThat(refused.json().path("detail").asText()).isEqualTo("there is no token ***");
+        assertThat(refused.json().path("detail").asText()).startsWith("there is no token *** on this node");
         assertThat(auditEvents(0).toString()).contains("no-such-token").doesNotContain(rootToken);
     }
 

@@ -12,11 +12,15 @@ import io.gramme.node.base.background.Task;
 import io.gramme.node.base.background.Tasks;
 import io.gramme.node.base.config.ConfigResult.EffectiveSetting;
 import io.gramme.node.base.config.GrammeConfig.LogLevel;
+import io.gramme.node.base.config.GrammeConfig.Permission;
+import io.gramme.node.base.config.ParsedSettings;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Worker;
 import io.gramme.node.store.storage.engine.Engine;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -52,6 +56,7 @@ public final class OperatorRoutes implements AdminRoutes {
      */
     public record Settings(
             List<EffectiveSetting> effective,
+            ParsedSettings parsed,
             BiConsumer<String, LogLevel> logLevelSetter,
             Supplier<List<String>> recentLogLines,
             Supplier<List<String>> setupWarnings) {}
@@ -148,6 +153,9 @@ public final class OperatorRoutes implements AdminRoutes {
     private void getConfig(HttpExchange exchange) {
         ObjectNode json = Json.object();
         ArrayNode settingsJson = json.putArray("settings");
+        Map<String, String> shared =
+                settings.parsed().shared(exchange.caller().grant().allows(Permission.ADMIN, null));
+        new TreeMap<>(shared).forEach(json.putObject("shared")::put);
         for (EffectiveSetting setting : settings.effective()) {
             settingsJson
                     .addObject()

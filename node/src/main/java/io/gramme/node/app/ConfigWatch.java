@@ -1,0 +1,116 @@
+package io.gramme.node.app;
+
+import io.gramme.node.base.config.ConfigError;
+import io.gramme.node.base.config.ConfigResult;
+import io.gramme.node.base.config.ConfigResult.Loaded;
+import io.gramme.node.base.config.ConfigResult.Rejected;
+import io.gramme.node.base.config.GrammeConfig;
+import io.gramme.node.base.config.GrammeConfig.Token;
+import io.gramme.node.base.runtime.nio.ThreadExecutor;
+import io.gramme.node.cluster.membership.ClusterEvents;
+import io.gramme.node.cluster.membership.NodeWarning;
+import io.gramme.ring.Member;
+import io.gramme.ring.Ring;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports configured values that are not in effect: those that have changed since the node started, and a zone or weight
+ * that differs from the ring's, which only a plan changes. Confined to the control loop, except for {@link #start}.
+ */
+final class ConfigWatch {
+    private static final long POLL_MILLIS = 5_000;
+    private static final String ZONE = "node.zone";
+    private static final String WEIGHT = "node.weight";
+
+    private final Loaded started;
+    private List<Token> tokensInUse;
+
+    ConfigWatch(Loaded started) {
+        this.started = started;
+        this.tokensInUse = started.config().auth().tokens();
+    }
+
+    /** Reads the configuration periodically, on a thread of its own, because a named pipe would block it. */
+    void start(NodeProcess.Running running, Supplier<ConfigResult> loader) {
+        poll(
+                running,
+                loader,
+                new ThreadExecutor(
+                        "config", 1, failure -> FatalStop.halt("the configuration could not be read", failure)));
+    }
+
+    private void poll(NodeProcess.Running running, Supplier<ConfigResult> loader, ThreadExecutor reader) {
+        reader.execute(() -> {
+            ConfigResult current = loader.get();
+            running.node().control().execute(() -> check(running.node(), current));
+            running.schedule(POLL_MILLIS, () -> poll(running, loader, reader));
+        });
+    }
+
+    void onTokensReloaded(List<Token> tokens) {
+        tokensInUse = tokens;
+    }
+
+    void check(Node node, ConfigResult current) {
+        Ring ring = node.membership().ring();
+        Member self = ring == null
+                ? null
+                : ring.members().byId(node.membership().self()).orElse(null);
+        update(node.events(), NodeWarning.CONFIG_CHANGED, describeChanges(current, self));
+        Loaded valid = current instanceof Loaded loaded ? loaded : started;
+        update(node.events(), NodeWarning.IGNORED_SETTING, self == null ? "" : describeIgnored(valid, self));
+    }
+
+    private static void update(ClusterEvents events, NodeWarning warning, String text) {
+        if (text.isEmpty()) {
+            events.resolve(warning);
+        } else if (events.warnings().stream().noneMatch(raised -> raised.text().equals(text))) {
+            events.raise(warning, text);
+        }
+    }
+
+    private String describeChanges(ConfigResult current, @Nullable Member self) {
+        if (current instanceof Rejected rejected) {
+            return "it would not start again: " + ConfigError.formatAll(rejected.errors());
+        }
+        Loaded loaded = (Loaded) current;
+        List<String> keys = new ArrayList<>(started.parsed().changedIn(loaded.parsed()));
+        if (self != null) {
+            keys.removeAll(List.of(ZONE, WEIGHT));
+        }
+        if (!Set.copyOf(tokensInUse).equals(Set.copyOf(loaded.config().auth().tokens()))) {
+            keys.add("auth.tokens");
+        }
+        return keys.isEmpty()
+                ? ""
+                : "its configuration has changed, but it still uses the old " + String.join(", ", keys);
+    }
+
+    /** A default expresses no intention, so a plan may overrule it silently. */
+    private static String describeIgnored(Loaded loaded, Member self) {
+        GrammeConfig.Node node = loaded.config().node();
+        List<String> ignored = new ArrayList<>();
+        if (isSet(loaded, ZONE) && !node.zone().equals(self.zone())) {
+            ignored.add(describe("zone", node.zone(), self.zone(), self));
+        }
+        if (isSet(loaded, WEIGHT) && Math.round(node.weight() * 100) != self.weight()) {
+            ignored.add(describe("weight", node.weight(), self.weight() / 100.0, self));
+        }
+        return String.join("; ", ignored);
+    }
+
+    private static boolean isSet(Loaded loaded, String key) {
+        return loaded.settings().stream()
+                .anyMatch(setting ->
+                        setting.key().equals(key) && !setting.origin().equals("default"));
+    }
+
+    private static String describe(String property, Object configured, Object inRing, Member self) {
+        return "node." + property + " is " + configured + ", but the ring uses " + inRing
+                + " until you run gramme plan " + property + " " + self.name() + " " + configured;
+    }
+}
