@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The components are {@link MemberStates} and {@link Suspicion} (member states), {@link Refutation} (refutation and
  * restored disks), {@link Prober}, {@link ProbeOrder}, {@link IndirectProbes} and {@link LocalHealth} (failure
  * detection), {@link Disseminator} and {@link RetransmitQueue} (dissemination), {@link StateExchange} (push-pull and
- * reconnection), and {@link CloneDetector} (identity conflicts).
+ * reconnection), {@link Beacons} (signs of life from absent members), and {@link CloneDetector} (identity conflicts).
  */
 public final class Gossip {
     private static final long FORGET_CHECK_MILLIS = 60_000;
@@ -39,6 +40,7 @@ public final class Gossip {
     private final StateMessages stateMessages;
     private final StateExchange stateExchange;
     private final Inbox inbox;
+    private final Beacons beacons;
 
     private long wakeAtMillis = Long.MAX_VALUE;
     private long nextForgetCheckMillis = Long.MAX_VALUE;
@@ -57,6 +59,7 @@ public final class Gossip {
         cloneDetector = new CloneDetector(local, members, prober, disseminator);
         stateMessages = new StateMessages(local, members, highestMarks, announcements, envelope);
         stateExchange = new StateExchange(local, members, stateMessages);
+        beacons = new Beacons(local, members, disseminator);
         inbox = new Inbox(new Inbox.Components(
                 local,
                 members,
@@ -90,6 +93,7 @@ public final class Gossip {
         prober.onTick(now);
         indirectProbes.onTick(now);
         stateExchange.onTick(now);
+        beacons.onTick(now, stateExchange::absentRingMembers);
         pruneDeadMembers(now);
         disseminator.onTick(now);
         return step(now);
@@ -100,7 +104,7 @@ public final class Gossip {
         detectPause(now);
         local.counters.received++;
         Packet packet = verifyAndDecode(bytes, from, now);
-        if (packet != null) {
+        if (packet != null && !beacons.onPacket(packet, now)) {
             inbox.onPacket(packet, from, now);
         }
         return step(now);
@@ -261,6 +265,11 @@ public final class Gossip {
     public boolean isIsolated(long now) {
         return !members.all().isEmpty()
                 && now - local.lastContactMillis >= ISOLATION_PROBE_INTERVALS * local.config.probeIntervalMillis();
+    }
+
+    /** The ring members whose packets have arrived recently, while they were suspected, dead or unknown. */
+    public Set<NodeId> heardWhileAbsent(long now) {
+        return beacons.heard(now);
     }
 
     /** Lifeguard's local health score: 0 is healthy, 7 the worst. */

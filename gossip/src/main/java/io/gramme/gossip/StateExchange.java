@@ -108,6 +108,20 @@ final class StateExchange {
         exchangeWithRandom(absentSeeds, members.isAlone() ? PARALLEL_SEEDS : 1);
     }
 
+    /** The addresses of the ring members that are dead, have left, or are only remembered. */
+    List<Address> absentRingMembers() {
+        List<Address> absent = new ArrayList<>();
+        remembered.forEach((node, address) -> {
+            if (members.get(node) == null && members.isRingMember(node)) {
+                absent.add(address);
+            }
+        });
+        members.all().stream()
+                .filter(member -> !member.isPresent() && members.isRingMember(member.node()))
+                .forEach(member -> absent.add(member.meta.peerAddress()));
+        return absent;
+    }
+
     private boolean shouldRetry(Member member) {
         return member.state == MemberState.DEAD
                 || (member.state == MemberState.LEFT && members.isRingMember(member.node()));

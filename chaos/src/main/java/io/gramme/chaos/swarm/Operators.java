@@ -387,7 +387,8 @@ final class Operators {
         int removedMachine = findRemovedReplacement(ring);
         // A lost disk and a restored region can leave the voters without a majority.
         List<String> advisedLost = overdue ? SimHealth.membersToDeclareLost(adminNode.node(), false) : List.of();
-        if (lostDiskEdit != null && !advisedLost.isEmpty() && lastResult instanceof PlanResult.Unknown) {
+        // A damaged or restored copy waits for a lost disk even after a plan has replaced it.
+        if (!advisedLost.isEmpty() && (lostDiskEdit == null || lastResult instanceof PlanResult.Unknown)) {
             adminNode
                     .loops()
                     .get(0)

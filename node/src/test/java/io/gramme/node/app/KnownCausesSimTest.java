@@ -150,6 +150,8 @@ class KnownCausesSimTest {
                 NodeWarning.RELOAD_FAILED,
                 NodeWarning.LOG_FILE,
                 NodeWarning.WRONG_REGION,
+                NodeWarning.CONFIG_CHANGED,
+                NodeWarning.IGNORED_SETTING,
                 NodeWarning.COPIED_DIRECTORY,
                 NodeWarning.SETTINGS_CONFLICT);
         warnings.forEach(warning -> nodes.node(0).events().raise(warning, "the details"));
@@ -158,6 +160,8 @@ class KnownCausesSimTest {
                         "n1 reload-failed",
                         "n1 log-file",
                         "n1 wrong-region",
+                        "n1 config-changed",
+                        "n1 ignored-setting",
                         "n1 copied-directory",
                         "n1 settings-conflict");
         warnings.forEach(nodes.node(0).events()::resolve);

@@ -49,7 +49,7 @@ class WarningsReferenceTest {
             NodeRegions 1 follows the operator's own command
             NodeShard 1 passes on the alarms of ShardGuard and ShardRepair
             Packing 2 the data stays readable, and damage is reported when it is read
-            PeerLink 1 the peer reports `wrong-secret`, or doctor finds its old release
+            PeerLink 1 `unconnected`
             PeerLog 1 logs for the other classes of the transport; a key that is too large is among `failing-keys`
             PeerTracker 1 the other node reports `restored`
             ReconnectionCheck 1 `unconnected`

@@ -1,6 +1,7 @@
 package io.gramme.node.api.health;
 
 import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.membership.RefusingMembers;
@@ -105,7 +106,9 @@ final class AbsentMembers {
         }
         if (!member.isActive()) {
             return countPartitions(p -> ring.isOwner(p, member.index())
-                                    && (owners.cannotRegainMajority(p) || owners.lacksIntactOwner(p)))
+                                    && (owners.cannotRegainMajority(p)
+                                            || owners.lacksIntactOwner(p)
+                                            || hasFailingKeys(p)))
                             == 0
                     ? WAIT_COMMAND
                     : START_HINT
@@ -137,6 +140,12 @@ final class AbsentMembers {
                 || (!isAlone
                         && !ring.voters().hasMajorityWithout(view.abstainingMembers())
                         && upCount > active.size() / 2);
+    }
+
+    /** Whether an owner of the partition may have an unreadable record, whose repair waits for all other owners. */
+    private boolean hasFailingKeys(int partition) {
+        return Arrays.stream(ring.current(partition).toArray())
+                .anyMatch(node -> view.peer(node).conditions().contains(Condition.FAILING_KEYS));
     }
 
     private boolean isRegionLeaving() {

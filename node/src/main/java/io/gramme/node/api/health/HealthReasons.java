@@ -3,6 +3,7 @@ package io.gramme.node.api.health;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterView.PeerView;
 import io.gramme.node.cluster.membership.Condition;
+import io.gramme.node.cluster.membership.JoinNotices;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.OtherClusterEvidence;
 import io.gramme.node.cluster.membership.PeerProblem;
@@ -18,7 +19,7 @@ import java.util.stream.IntStream;
 /** Lists the problems of an unhealthy cluster by member and region, each with a remedy for the operator. */
 final class HealthReasons {
     private static final String REJOIN_REMEDY =
-            "export the keys that it has accepted, stop it, empty its data directory and"
+            "export the keys that it has accepted, stop it, move its data directory aside and"
                     + " start it with bootstrap.contacts set to a member's peer address";
 
     private HealthReasons() {}
@@ -39,7 +40,7 @@ final class HealthReasons {
                     selfName,
                     "removed",
                     "was removed from the ring and serves nothing",
-                    "stop it, and empty its data directory if it should join again");
+                    JoinNotices.REMOVAL_ADVICE);
         } else if (view.isStuck()) {
             addCondition(reasons, selfName, Condition.SHARD_STUCK);
         } else if (refusing.isOutnumbered()) {
@@ -113,7 +114,15 @@ final class HealthReasons {
             HealthReason absence = absent.computeIfAbsent(
                             member.region(), id -> new AbsentMembers(view, ring.seenFromRegion(id)))
                     .reason(member);
-            if (absence != null) {
+            if (absence != null && refusing.isHeard(member)) {
+                add(
+                        reasons,
+                        member.name(),
+                        absence.reason(),
+                        "is running, because its packets arrive, but it does not respond to " + selfName,
+                        remedy(PeerProblem.OUTBOUND_BLOCKED, member, selfName)
+                                + "; or gramme node restart on its machine if it hangs");
+            } else if (absence != null) {
                 reasons.add(absence);
             }
             peer.conditions().forEach(condition -> addCondition(reasons, member.name(), condition));

@@ -9,6 +9,7 @@ import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A problem that needs an operator but leaves the cluster healthy, because restarts and recoveries wait for health.
@@ -42,12 +43,7 @@ public record HealthWarning(HealthReason reason, OptionalLong sinceMillis, boole
             }
         }
         for (String spare : inputs.replacement().deadSpares()) {
-            warnings.add(
-                    observed(
-                            spare,
-                            "spare-dead",
-                            spare + ", a spare, is dead or unresponsive, and replaces no member",
-                            "on its machine, gramme node start, or gramme doctor if it runs; otherwise the cluster forgets it after three days"));
+            warnings.add(ofAbsentSpare(spare, view.otherClusterEvidence().causeOfUnjoinedRefusal(spare)));
         }
         if (inputs.backup().isAgentOlderThan(inputs.local().release())) {
             warnings.add(observed(
@@ -57,6 +53,18 @@ public record HealthWarning(HealthReason reason, OptionalLong sinceMillis, boole
                     "upgrade the agent and restart it; gramme backup start restarts one that it launched"));
         }
         return warnings;
+    }
+
+    private static HealthWarning ofAbsentSpare(String spare, @Nullable String refusal) {
+        return observed(
+                spare,
+                "spare-dead",
+                refusal != null
+                        ? spare + ", a spare, is running but replaces no member, because " + refusal
+                        : spare + ", a spare, is dead or unresponsive, and replaces no member",
+                refusal != null
+                        ? "correct that, then gramme node restart on its machine"
+                        : "on its machine, gramme node start, or gramme doctor if it runs; otherwise the cluster forgets it after three days");
     }
 
     private static List<HealthWarning> ofThisNode(String self, HealthInputs.Local local) {

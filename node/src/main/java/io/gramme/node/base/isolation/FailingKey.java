@@ -14,14 +14,18 @@ public record FailingKey(Work work, @Nullable Key key, String cause, long sinceM
     /** Describes the problem, as a predicate of the node. */
     public String text() {
         String subject = key == null ? "" : " for key " + key.toString().replaceAll("\\p{Cntrl}", "?");
-        return work == Work.SIZE
-                ? "cannot store all concurrent values" + subject + ": " + cause
-                : "failed in a " + work.text() + " step" + subject + " (" + cause + ")";
+        return switch (work) {
+            case SIZE -> "cannot store all concurrent values" + subject + ": " + cause;
+            case DAMAGE -> "cannot read its record" + subject + ": " + cause;
+            default -> "failed in a " + work.text() + " step" + subject + " (" + cause + ")";
+        };
     }
 
     public String remedy() {
         return switch (work) {
             case SIZE -> "its replicas keep their values, but differ until you resolve or delete the key";
+            case DAMAGE ->
+                "start that node, for which the move of the partition waits; only if its disk is lost, give up the record with gramme cluster recover --lost";
             case TASK -> "background work may have stopped: report the stack trace in its log, and restart it";
             default -> "report the stack trace in its log" + (key == null ? "" : ", and overwrite or delete the key");
         };

@@ -10,7 +10,13 @@ import java.util.Optional;
 /**
  * Notifies the operator if this node has not joined the ring, or is a member under another name or in another region.
  */
-final class JoinNotices {
+public final class JoinNotices {
+    /** A removed node cannot know whether it has handed over all writes, so no advice erases its data. */
+    public static final String REMOVAL_ADVICE =
+            "keep its data directory, which may hold the only copy of some writes unless the node left while it was"
+                    + " connected; save them with gramme snapshot create --node NODE and gramme snapshot export (see"
+                    + " docs/how-to/recover-a-lost-majority.md); to join again, start it on a new data directory";
+
     private JoinNotices() {}
 
     static void report(ClusterEvents events, Ring ring, NodeId self, NodeProfile profile) {
@@ -46,7 +52,7 @@ final class JoinNotices {
     }
 
     static void reportRemoval(ClusterEvents events) {
-        events.report("this node was removed from the ring; to use its machine again, empty its data directory");
+        events.report("this node was removed from the ring; " + REMOVAL_ADVICE);
     }
 
     /** A name that the ring lacks is expected after a region was renamed. The name of another region is a mistake. */
@@ -59,8 +65,8 @@ final class JoinNotices {
         if (ring.regions().byName(configured).isPresent()) {
             events.raise(
                     NodeWarning.WRONG_REGION,
-                    difference + "; correct node.region, or move the node: remove it with gramme plan leave, empty"
-                            + " its data directory and let it join again");
+                    difference + "; correct node.region, or move the node: remove it with gramme plan leave, and"
+                            + " let it join again on a new data directory");
         } else {
             events.report(difference);
         }

@@ -10,6 +10,8 @@ import io.gramme.ring.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Answers questions about the state that the members gossip. Confined to the control loop. */
@@ -28,6 +30,15 @@ public final class MemberReports {
     Optional<MemberView> member(NodeId node) {
         Gossip machine = driver.machine();
         return machine == null ? Optional.empty() : machine.member(GossipConversions.toGossip(node));
+    }
+
+    Set<NodeId> heardWhileAbsent(long nowMillis) {
+        Gossip machine = driver.machine();
+        return machine == null
+                ? Set.of()
+                : machine.heardWhileAbsent(nowMillis).stream()
+                        .map(GossipConversions::fromGossip)
+                        .collect(Collectors.toSet());
     }
 
     /** A member and the ring epoch that it reports. */

@@ -46,6 +46,7 @@ public final class Membership {
     private final GenerationUpdater generations;
     private final AnnouncedState announced;
     private final ReconnectionCheck reconnection;
+    private final OtherClusterMonitor otherClusters;
     private Listener listener = new Listener() {};
     private @Nullable KnownRing knownRing;
     private boolean stopped;
@@ -118,9 +119,9 @@ public final class Membership {
                 parts, this::marks, () -> reports.newestEpoch(knownRing), this::onGenerationDurable, ports.fatal());
         this.reconnection =
                 new ReconnectionCheck(ports, parts, parts.identity().current().bootCounter() > 1);
-        ports.transport()
-                .onOtherCluster(new OtherClusterMonitor(
-                        ports.viewPorts(), parts.publisher().controlViews(), parts.publisher()::setOtherClusters));
+        this.otherClusters = new OtherClusterMonitor(
+                ports.viewPorts(), parts.publisher().controlViews(), reports, parts.publisher()::setOtherClusters);
+        ports.transport().onOtherCluster(otherClusters);
         parts.handshakePolicy().setMembership(this);
         parts.publisher().setLivenessSource(this::liveness);
         parts.publisher().setMemberSource(this::member, driver::isIsolated, parts.events());
@@ -319,6 +320,7 @@ public final class Membership {
         }
         gossipMetrics.report(driver.machine(), knownRing);
         peers.store().onTick(nowMillis());
+        otherClusters.onTick();
         generations.onTick(nowMillis(), hasPeerOrIsSoleMember(), this::publishMeta);
         ports.viewPorts().timers().schedule(TICK_MILLIS, this::tick);
     }

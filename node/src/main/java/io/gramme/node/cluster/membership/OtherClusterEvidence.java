@@ -6,20 +6,25 @@ import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recent evidence of a cluster that this node is not part of.
+ * The recent evidence of a cluster that this node is not part of, and of nodes that run but cannot be reached.
  *
  * @param caller the last node of such a cluster that mistook this node for one of its members, or {@code null}
  * @param refusals the reasons of failed handshakes, by the peer addresses of ring members
  * @param removal the last refusal of this node as removed, or {@code null}
+ * @param unjoinedRefusals the reasons of failed handshakes, by the names of nodes that have not joined the ring
+ * @param heard the members whose packets arrive although they look absent
  */
 public record OtherClusterEvidence(
         @Nullable Caller caller,
         Map<String, Verdict> refusals,
-        @Nullable Removal removal) {
-    public static final OtherClusterEvidence NONE = new OtherClusterEvidence(null, Map.of(), null);
+        @Nullable Removal removal,
+        Map<String, Verdict> unjoinedRefusals,
+        Set<NodeId> heard) {
+    public static final OtherClusterEvidence NONE = new OtherClusterEvidence(null, Map.of(), null, Map.of(), Set.of());
 
     /**
      * A node that connected to this one.
@@ -50,6 +55,12 @@ public record OtherClusterEvidence(
     /** Whether a node of another cluster responds at a member's address. */
     public boolean isForeign(Member member) {
         return refusals.get(member.addresses().peer()) == Verdict.OTHER_CLUSTER;
+    }
+
+    /** Explains why a node that has not joined the ring refuses connections; {@code null} if it does not. */
+    public @Nullable String causeOfUnjoinedRefusal(String name) {
+        Verdict verdict = unjoinedRefusals.get(name);
+        return verdict == null || verdict == Verdict.OTHER_CLUSTER ? null : verdict.description();
     }
 
     /** Returns the caller if it belongs to another cluster than this node, rather than one that it may have joined. */

@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.membership;
 
+import io.gramme.gossip.MemberView;
 import io.gramme.node.cluster.membership.OtherClusterEvidence.Caller;
 import io.gramme.node.cluster.membership.OtherClusterEvidence.Removal;
 import io.gramme.node.cluster.transport.HandshakePolicy.Verdict;
@@ -10,6 +11,7 @@ import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +29,11 @@ final class OtherClusterMonitor implements OtherClusterListener {
 
     private final ClusterViewPublisher.Ports ports;
     private final ClusterViews views;
+    private final MemberReports reports;
     private final Consumer<OtherClusterEvidence> onChange;
     private final Map<String, Refusal> refusals = new TreeMap<>();
+    private final Map<String, Refusal> unjoinedRefusals = new TreeMap<>();
+    private Set<NodeId> heard = Set.of();
     private @Nullable Caller caller;
     private long callerSeenMillis;
     private @Nullable Removal removal;
@@ -37,7 +42,12 @@ final class OtherClusterMonitor implements OtherClusterListener {
 
     private record Refusal(int member, Verdict verdict, long seenMillis) {}
 
-    OtherClusterMonitor(ClusterViewPublisher.Ports ports, ClusterViews views, Consumer<OtherClusterEvidence> onChange) {
+    OtherClusterMonitor(
+            ClusterViewPublisher.Ports ports,
+            ClusterViews views,
+            MemberReports reports,
+            Consumer<OtherClusterEvidence> onChange) {
+        this.reports = reports;
         this.ports = ports;
         this.views = views;
         this.onChange = onChange;
@@ -64,9 +74,25 @@ final class OtherClusterMonitor implements OtherClusterListener {
                 refusals.put(
                         member.addresses().peer(),
                         new Refusal(member.index(), verdict, ports.clock().monotonicMillis()));
-                publish();
             }
         }
+        for (MemberView node : reports.members()) {
+            if (ring.members().byId(Membership.idOf(node)).isEmpty()
+                    && GossipConversions.toPeerAddress(node.meta().peerAddress())
+                            .equals(address)) {
+                unjoinedRefusals.put(
+                        node.meta().name(),
+                        new Refusal(
+                                ClusterView.NOT_JOINED, verdict, ports.clock().monotonicMillis()));
+            }
+        }
+        publish();
+    }
+
+    /** Reads which absent members gossip has received packets from. */
+    void onTick() {
+        heard = reports.heardWhileAbsent(ports.clock().monotonicMillis());
+        publish();
     }
 
     /**
@@ -83,15 +109,20 @@ final class OtherClusterMonitor implements OtherClusterListener {
         }
     }
 
-    private void publish() {
+    private static Map<String, Verdict> verdicts(Map<String, Refusal> refusals) {
         Map<String, Verdict> verdicts = new TreeMap<>();
-        refusals.forEach((address, refusal) -> verdicts.put(address, refusal.verdict));
-        OtherClusterEvidence evidence = new OtherClusterEvidence(caller, verdicts, removal);
+        refusals.forEach((key, refusal) -> verdicts.put(key, refusal.verdict));
+        return verdicts;
+    }
+
+    private void publish() {
+        OtherClusterEvidence evidence =
+                new OtherClusterEvidence(caller, verdicts(refusals), removal, verdicts(unjoinedRefusals), heard);
         if (!evidence.equals(published)) {
             published = evidence;
             onChange.accept(evidence);
         }
-        if (!expiryScheduled && (caller != null || !refusals.isEmpty())) {
+        if (!expiryScheduled && (caller != null || !refusals.isEmpty() || !unjoinedRefusals.isEmpty())) {
             expiryScheduled = true;
             ports.timers().schedule(CHECK_INTERVAL_MILLIS, this::expire);
         }
@@ -103,6 +134,7 @@ final class OtherClusterMonitor implements OtherClusterListener {
         refusals.values()
                 .removeIf(refusal -> refusal.seenMillis < cutoffMillis
                         || views.current().peer(refusal.member).liveness() == Liveness.ALIVE);
+        unjoinedRefusals.values().removeIf(refusal -> refusal.seenMillis < cutoffMillis);
         caller = callerSeenMillis < cutoffMillis ? null : caller;
         publish();
     }

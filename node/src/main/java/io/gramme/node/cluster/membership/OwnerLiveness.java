@@ -65,7 +65,8 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
      * Whether this node must consult another owner before it trusts an old copy of a partition. A leaving owner that is
      * down is skipped only if another owner can report the partition's purges, because every owner takes part in each
      * purge. A restored or damaged owner cannot, but an owner in another region can take its place. An owner
-     * that is down reports no conditions, so it may be one of those.
+     * that is down reports no conditions, so it may be one of those. Nor is a leaving owner skipped if it may hold the
+     * only copy of a write that this node has acknowledged and lost.
      */
     public boolean mustConsult(int partition, int owner) {
         if (ring.isLost(owner)) {
@@ -75,6 +76,9 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
         boolean mayBeRunning = view.peer(owner).liveness() == Liveness.UNKNOWN && !view.isRestoreRuledOut();
         return mayBeRunning
                 || !isLostOrDownAndLeaving(owner)
+                || (ring.isOwner(partition, view.selfIndex())
+                        && mayLackWrites(
+                                partition, other -> other == view.selfIndex() || !isUp(other) || isUntrusted(other)))
                 || Arrays.stream(ring.current(partition).toArray())
                         .allMatch(other -> other == view.selfIndex()
                                 || isLostOrDownAndLeaving(other)
@@ -82,10 +86,16 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
                                         && !ring.regions().isMultiRegion()));
     }
 
-    /** Whether only owners that are given up may have an intact copy of a partition. */
+    /** Whether only owners that are given up may have an intact copy of a partition, or of some of its writes. */
     public boolean lacksIntactOwner(int partition) {
-        return Arrays.stream(ring.current(partition).toArray())
-                .allMatch(node -> isLostOrDownAndLeaving(node) || isUntrusted(node));
+        IntPredicate isUnusable = node -> isLostOrDownAndLeaving(node) || isUntrusted(node);
+        return Arrays.stream(ring.current(partition).toArray()).allMatch(isUnusable)
+                || mayLackWrites(partition, isUnusable);
+    }
+
+    /** Whether these owners alone may have acknowledged a write, which no other region could supply. */
+    private boolean mayLackWrites(int partition, IntPredicate isUnusable) {
+        return !ring.regions().isMultiRegion() && isMajority(partition, isUnusable);
     }
 
     /** Whether a partition is moving away from an owner that is down, and no other peer has an intact copy of it. */

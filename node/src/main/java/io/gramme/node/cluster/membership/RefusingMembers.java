@@ -5,6 +5,7 @@ import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -75,8 +76,26 @@ public record RefusingMembers(ClusterView view, Ring ring) {
                 + cause(refusing.get(0));
     }
 
-    /** Returns advice that gives up nodes for good, or nothing while a member may only need its configuration fixed. */
+    /** Whether a member's packets arrive although it looks absent, because it is stalled or receives no packets. */
+    public boolean isHeard(Member member) {
+        return view.otherClusterEvidence().heard().contains(member.id())
+                && !ring.isLost(member.index())
+                && view.peer(member.index()).liveness() != Liveness.ALIVE;
+    }
+
+    /** Describes the evidence that one of these members runs although it looks absent, if there is any. */
+    public Optional<String> signOfLife(Predicate<Member> selected) {
+        return ring.members().all().stream()
+                .filter(member -> selected.test(member) && (contains(member) || isHeard(member)))
+                .findFirst()
+                .map(member -> member.name() + " is running: "
+                        + (contains(member)
+                                ? "it refuses connections, because " + cause(member)
+                                : "its packets arrive, but it does not respond to those of this node"));
+    }
+
+    /** Returns advice that gives up nodes for good, or nothing while an absent member shows a sign of life. */
     public String lastResort(String advice) {
-        return all().isEmpty() ? advice : "";
+        return signOfLife(member -> true).isEmpty() ? advice : "";
     }
 }

@@ -67,8 +67,8 @@ final class BootstrapService {
     private static final int BUDGET_MILLIS = 5_000;
 
     private static final String REMEDY =
-            "if the cluster was never bootstrapped, empty the data directories of all initial members"
-                    + " and restart them";
+            "if the cluster was never bootstrapped, move the data directories of all initial members"
+                    + " aside and restart them";
 
     private final Ports ports;
     private final RingStore ringStore;

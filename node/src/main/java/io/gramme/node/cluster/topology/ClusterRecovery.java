@@ -5,7 +5,6 @@ import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.MemberReports.RingHolder;
-import io.gramme.node.cluster.membership.RefusingMembers;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
@@ -28,7 +27,7 @@ import java.util.stream.Collectors;
 /**
  * Carries out {@code cluster recover}. If the lost members include a majority of the voters, it bypasses consensus,
  * which is dangerous. Otherwise the voters decide it, but only where a plan is not sufficient: if a partition has lost
- * the majority of its owners, if a leaving region or a restored node may wait for them, or if strong keys are enabled,
+ * the majority of its owners, if a leaving region, a restored node or an unreadable record may wait for them, or if strong keys are enabled,
  * whose owners wait for every other owner that is not declared lost.
  *
  * <p>Without lost members, it only unblocks the owners that report that they are waiting for a recovery. A whole region
@@ -96,13 +95,10 @@ final class ClusterRecovery {
         // Just after startup, a survivor that has not been seen yet may well be running.
         boolean anyUnseen = ring.members().active().stream()
                 .anyMatch(member -> !isLost.test(ring, member) && proposer.liveness(member) == Liveness.UNKNOWN);
-        RefusingMembers refusing = proposer.refusingMembers(ring);
-        if (refusing.all().stream().anyMatch(member -> isLost.test(ring, member))) {
-            // Both sides could declare each other lost, and would continue as two clusters.
-            onResult.accept(new PlanResult.Refused(
-                    Refusal.Reason.STILL_NEEDED.text(),
-                    "this node cannot connect to " + refusing.describe()
-                            + "; these nodes are running, so correct that, or stop them and wait for two minutes"));
+        // Both sides could declare each other lost, and would continue as two clusters.
+        PlanResult.Refused running = proposer.refuseIfSignOfLife(ring, member -> isLost.test(ring, member));
+        if (running != null) {
+            onResult.accept(running);
         } else if ((newerHolder != null || anyUnseen) && waitsLeft > 0) {
             timers.schedule(WAIT_MILLIS, () -> withNewestRing(isLost, action, onResult, waitsLeft - 1));
         } else if (deadline.hasPassed()) {
@@ -203,7 +199,8 @@ final class ClusterRecovery {
         boolean planSuffices = !ring.hasStrongKeys()
                 && !Recovery.breaksMajority(ring, lost)
                 && !blocksRemoval
-                && proposer.membersReporting(Condition.UNTRUSTED).isEmpty();
+                && proposer.membersReporting(Condition.UNTRUSTED).isEmpty()
+                && proposer.membersReporting(Condition.FAILING_KEYS).isEmpty();
         if (refusal.reason() != Refusal.Reason.GROUP_HAS_MAJORITY || planSuffices) {
             onResult.accept(PlanService.refused(refusal));
         } else if (running.isEmpty() && !proposer.canDecideWithout(ring, lost)) {

@@ -50,6 +50,10 @@ final class LivenessRules {
             return null;
         }
         LivenessRules rules = new LivenessRules(proposer, ring, changed.next());
+        PlanResult.Refused misconfigured = proposer.refuseIfSignOfLife(ring, rules::removesRefusingMember);
+        if (misconfigured != null) {
+            return misconfigured;
+        }
         return Stream.of(
                         rules.checkRemainingRegions(),
                         rules.checkHomeRegion(),
@@ -86,6 +90,14 @@ final class LivenessRules {
             warnings.add("some moves will wait for " + describe(proposer, receivers));
         }
         return warnings;
+    }
+
+    /** Such a member could not hand over its data, although a corrected setting would bring it back. */
+    private boolean removesRefusingMember(Member member) {
+        Member next = after.member(member.index());
+        return member.isActive()
+                && (next == null || !next.isActive())
+                && proposer.refusingMembers(before).contains(member);
     }
 
     private String checkRemainingRegions() {

@@ -50,7 +50,7 @@ final class RegionLossCheck {
                 .sorted()
                 .toList();
         return running.isEmpty()
-                ? null
+                ? proposer.refuseIfSignOfLife(ring, member -> member.region() == region.id())
                 : new PlanResult.Refused(
                         Refusal.Reason.STILL_NEEDED.text(),
                         "region " + region.name() + " is not lost, because these nodes are not down: "

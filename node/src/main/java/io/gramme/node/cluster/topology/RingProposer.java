@@ -8,6 +8,7 @@ import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.membership.Membership;
 import io.gramme.node.cluster.membership.RefusingMembers;
 import io.gramme.ring.Member;
+import io.gramme.ring.Refusal;
 import io.gramme.ring.Ring;
 import io.gramme.ring.change.ChangeResult;
 import java.util.Collection;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +78,16 @@ public final class RingProposer {
 
     RefusingMembers refusingMembers(Ring ring) {
         return new RefusingMembers(publisher.current(), ring);
+    }
+
+    /** Returns a refusal to give up these members if one that looks absent shows a sign of life, or else {@code null}. */
+    PlanResult.@Nullable Refused refuseIfSignOfLife(Ring ring, Predicate<Member> isGivenUp) {
+        return refusingMembers(ring)
+                .signOfLife(isGivenUp)
+                .map(sign -> new PlanResult.Refused(
+                        Refusal.Reason.STILL_NEEDED.text(),
+                        sign + "; correct that as gramme cluster status advises, or stop it and wait for two minutes"))
+                .orElse(null);
     }
 
     /** Whether this node was removed from the ring, which may be newer than the given one. */

@@ -1,5 +1,6 @@
 package io.gramme.node.replication.repair;
 
+import io.gramme.node.base.isolation.Work;
 import io.gramme.node.cluster.membership.OwnerLiveness;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordList;
 import io.gramme.node.cluster.transport.AntiEntropyMessage.RecordsRequest;
@@ -27,8 +28,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Replaces an unreadable record with the merge of the other owners' copies. The index still has its version hash, so a
  * merge with the same hash proves that nothing was lost. Otherwise the merge replaces the record only after all owners
- * have responded, even if none has a copy. Owners that are given up are not awaited, because their replacement waits for
- * this record. A sole owner keeps the record and leaves the decision to the operator. Confined to the shard's event loop;
+ * have responded, even if none has a copy. An owner that is down is awaited even while a plan removes it, because its
+ * disk may hold the record. That plan waits too, so the key is reported until the owner returns or is declared lost.
+ * A sole owner keeps the record and leaves the decision to the operator. Confined to the shard's event loop;
  * reports one result.
  */
 final class RecordRepair {
@@ -44,6 +46,7 @@ final class RecordRepair {
     private boolean allReplied = true;
     private boolean abandoned;
     private @Nullable KeyRecord merged;
+    private @Nullable String absentLeaver;
 
     /** The result of a repair. */
     enum Result {
@@ -82,7 +85,10 @@ final class RecordRepair {
         for (int owner : ring.current(partition).toArray()) {
             Member member = ring.member(owner);
             hasOtherOwners |= owner != self;
-            if (owner != self && member != null && !isGivenUp(owners, owner)) {
+            if (owner != self && member != null && !ring.isLost(owner)) {
+                if (owners.isLostOrDownAndLeaving(owner)) {
+                    absentLeaver = member.name();
+                }
                 outstanding++;
                 ReplicaRead read =
                         new ReplicaRead(partition, ReplicaSetVersion.of(ring, partition), ReadMode.FULL, key);
@@ -90,13 +96,6 @@ final class RecordRepair {
             }
         }
         countDown();
-    }
-
-    /** Just after startup, a leaving owner that has not been seen yet may well be running. */
-    private static boolean isGivenUp(OwnerLiveness owners, int owner) {
-        return owners.view().isRestoreRuledOut()
-                ? owners.isLostOrDownAndLeaving(owner)
-                : owners.ring().isLost(owner);
     }
 
     private void onRead(Ring ring, Member owner, PeerOutcome outcome) {
@@ -137,7 +136,13 @@ final class RecordRepair {
         if (--outstanding == 0 && !abandoned) {
             records.storage().prefetcher().whenCached(key, Part.RECORD, 0, () -> {
                 if (!abandoned) {
-                    onEnd.accept(restore());
+                    Result result = restore();
+                    if (result == Result.WAITING && absentLeaver != null) {
+                        records.storage()
+                                .guard()
+                                .report(Work.DAMAGE, key, absentLeaver + " may hold the only intact copy");
+                    }
+                    onEnd.accept(result);
                 }
             });
         }

@@ -170,8 +170,9 @@ class LostNodesSimTest {
         assertThat(fixture.retiredStates()).isNotEmpty().isEqualTo(retired);
     }
 
+    /** The dead owner may hold the only copy of a write that the restored one has acknowledged since its snapshot. */
     @Test
-    void aRestoredNodeDoesNotWaitForADeadOwnerThatIsBeingReplaced() throws Exception {
+    void aRestoredNodeWaitsForADeadOwnerThatIsBeingReplacedUntilThatIsDeclaredLost() throws Exception {
         LostNodesFixture fixture = clusterWithKeys(6);
         fixture.joinNodes(4);
         SimFiles snapshot = fixture.backUp(4);
@@ -180,7 +181,10 @@ class LostNodesSimTest {
         fixture.add(5);
 
         fixture.commit(new PlanEdit.Replace("n3", "n5"));
+        fixture.cluster.run(Duration.ofMinutes(1));
+        assertThat(fixture.ring().ownership().movingCount()).isPositive();
 
+        fixture.recover(SimHealth.membersToDeclareLost(fixture.node(1).node));
         fixture.awaitNoTransfers();
         fixture.awaitFound(KEYS);
     }

@@ -17,6 +17,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One shard's outbound link to one peer. It dials on the first request, and reconnects with exponential backoff and
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * until the link reconnects, so that callers can try other peers.
  */
 final class PeerLink implements Connection.Owner, PendingRequests.Owner {
+    private static final Logger LOG = LoggerFactory.getLogger("io.gramme.transport");
     private static final int MAX_WAITING = 256;
 
     private enum State {
@@ -52,6 +55,9 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     private State state = State.IDLE;
     private @Nullable Connection connection;
     private Timers.@Nullable Timer redialTimer;
+    /** Whether the latest dial only asks in plaintext why the peer has closed a TLS stream. It cannot be accepted. */
+    private boolean diagnosing;
+
     private int inFlight;
     private int failures;
     private int dialCount;
@@ -166,6 +172,12 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     }
 
     private void dial() {
+        dial(false);
+    }
+
+    private void dial(boolean toDiagnose) {
+        diagnosing = toDiagnose;
+        LOG.debug("connecting to {}, after {} failed attempts", address, failures);
         state = State.DIALING;
         redialTimer = null;
         int dialNumber = ++dialCount;
@@ -174,7 +186,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     }
 
     private boolean isEncrypted() {
-        return shard.encrypts() && !(kind.isPlain() && mayBePlain());
+        return shard.encrypts() && !diagnosing && !(kind.isPlain() && mayBePlain());
     }
 
     private boolean mayBePlain() {
@@ -243,6 +255,7 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
             abandon(open);
             return;
         }
+        LOG.debug("connected to {}", address);
         state = State.OPEN;
         failures = 0;
         peerBootCounter =
@@ -287,12 +300,13 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
         shard.forget(closed);
         if (closed == connection) {
             connection = null;
+            LOG.debug("the connection to {} is closed", address);
             Verdict refusal = closed.refusal();
             if (refusal != null && refusal.isMisconfiguration()) {
                 shard.reportMembershipConflict(listener -> listener.onRefused(address, refusal));
             }
             if (closed.hadEncryptionMismatch() && shard.encrypts() && trySwitchKind(closed)) {
-                dial();
+                dial(!mayBePlain());
                 return;
             }
             demoteAddress();
@@ -304,13 +318,18 @@ final class PeerLink implements Connection.Owner, PendingRequests.Owner {
     private boolean trySwitchKind(Connection closed) {
         if (mayBePlain()) {
             return kind.toggle();
+        } else if (!diagnosing) {
+            // A node without a secret or without TLS closes silently, but refuses a plaintext hello with its reason.
+            return true;
         }
+        String cause = closed.refusal() == Verdict.NOT_ENCRYPTED
+                ? "it has this node's secret and responds to small packets; if this repeats, check the MTU of the network"
+                : "it does not respond in plaintext either; check that the node runs, and any proxy in front of it";
         shard.log()
                 .warn(
                         Problem.HELLO_REFUSED,
                         closed.remote(),
-                        "closed the connection during the TLS handshake; check that it has a cluster.secret; otherwise "
-                                + shard.upgradeAdvice());
+                        "closed the connection during the TLS handshake: " + cause);
         return false;
     }
 

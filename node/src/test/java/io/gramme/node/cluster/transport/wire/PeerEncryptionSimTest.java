@@ -112,6 +112,28 @@ class PeerEncryptionSimTest {
         assertEncrypted(one, two);
     }
 
+    /** As when a link drops large packets: the acceptor gives up the TLS handshake, but responds to a small hello. */
+    @Test
+    void doesNotBlameTheSecretForAFailedTlsHandshake() {
+        List<String> refusals = new ArrayList<>();
+        for (int round = 0; round < 50; round++) {
+            Peer one = peers.start(1);
+            Peer two = peers.start(2);
+            List.of(one, two).forEach(peer -> peer.transport.requireEncryption("9.9"));
+            peers.network.setDefaultLink(Link.HEALTHY.with(new Link.Loss(0, 0, 1)));
+            one.requestClock(2);
+            peers.run(1 + round % 5);
+            peers.network.heal();
+            peers.run(10_000);
+            assertReplies(one, 2);
+            assertEncrypted(one, two);
+            refusals.addAll(one.refusals);
+            List.of(one, two).forEach(Peer::kill);
+            peers.run(1_000);
+        }
+        assertThat(refusals).containsOnly("not_encrypted");
+    }
+
     @Test
     void encryptsDatagramsOnceAllMembersCanDecryptThem() {
         Peer one = peers.start(1);
