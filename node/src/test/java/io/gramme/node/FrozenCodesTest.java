@@ -82,7 +82,7 @@ class FrozenCodesTest {
             read-only, disk-full, shard-stuck, draining, restored, clock-ahead, seatless-data, \
             certificate-files, certificate-ends, strong-rejoining, strong-needs-recovery, untrusted, failing-keys, \
             work-stalled, certificate-host, upgrade-fills-bucket
-            request, merge, size, index, handoff, transfer, repair, purge, expiry, restore, task
+            request, merge, size, damage, index, handoff, transfer, repair, purge, expiry, restore, task
             running, cancelling, done, failed, cancelled
             stored 0, known 1, disk full 2, unreadable 3, too large 4, mark refused 5, hints full 6
             counting, braked, due, moving
@@ -94,7 +94,8 @@ class FrozenCodesTest {
             superseded, no-target, nothing-to-do, group-has-majority, still-needed, epochs-exhausted
             waiting, streaming, disk-full, checking, checked, over
             quorum, voters, bucket-quorum, zone-quorum, zone-voters, spare, backup-agent
-            ring-conflict, reload-failed, log-file, wrong-region, unreadable-metadata, stray-node, \
+            ring-conflict, reload-failed, log-file, wrong-region, config-changed, ignored-setting, \
+            unreadable-metadata, stray-node, \
             copied-directory, settings-conflict
             """;
 

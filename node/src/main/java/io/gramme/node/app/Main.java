@@ -119,13 +119,14 @@ public final class Main {
             ThreadExecutor writer = new ThreadExecutor(
                     "logging", 1, failure -> System.err.println("gramme: logging has stopped: " + failure));
             Logging.installQueued(loaded.config().log(), logFile == null ? System.err : logFile, writer::execute);
-            Reload reload = new Reload(() -> load(arguments), logFile);
+            ConfigWatch watch = new ConfigWatch(loaded);
+            Reload reload = new Reload(() -> load(arguments), logFile, watch);
             Path file = Path.of(ConfigArguments.parse(arguments).file().orElse(DEFAULT_FILE));
             try {
-                NodeProcess.run(
-                        loaded,
-                        Optional.of(file).filter(Files::isRegularFile),
-                        running -> hangup.setAction(() -> reload.apply(running)));
+                NodeProcess.run(loaded, Optional.of(file).filter(Files::isRegularFile), running -> {
+                    hangup.setAction(() -> reload.apply(running));
+                    watch.start(running, reload.configLoader());
+                });
             } finally {
                 Logging.flush();
             }

@@ -3,6 +3,7 @@ package io.gramme.node.app;
 import io.gramme.node.api.health.UnmetCondition;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.Condition;
+import io.gramme.node.cluster.membership.JoinNotices;
 import io.gramme.node.cluster.membership.NodeProfile;
 import io.gramme.node.cluster.membership.OtherClusterEvidence.Caller;
 import io.gramme.node.cluster.membership.OwnerLiveness;
@@ -120,10 +121,7 @@ final class Readiness {
 
     private static Optional<UnmetCondition> checkMembership(Ring ring, ClusterView view, NodeProfile profile) {
         if (view.otherClusterEvidence().isRemoved(ring, view.self())) {
-            return unmet(
-                    "removed",
-                    "an empty data directory: this node was removed from the ring; stop it, and empty its data"
-                            + " directory if it should join again");
+            return unmet("removed", "an operator: this node was removed from the ring; " + JoinNotices.REMOVAL_ADVICE);
         }
         Caller caller = view.otherClusterEvidence().conflictingCaller();
         // A stray node must not take an established cluster out of service, so only a lone, newer node gives way.

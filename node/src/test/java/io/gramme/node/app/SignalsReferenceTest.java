@@ -30,6 +30,7 @@ class SignalsReferenceTest {
             app/StalledWorkSimTest work-stalled
             app/KnownCausesSimTest wrong-secret refused certificate-host ring-conflict unreadable-metadata stray-node
             app/KnownCausesSimTest reload-failed log-file wrong-region copied-directory settings-conflict audit-failing
+            app/KnownCausesSimTest config-changed ignored-setting
             app/SingleFailureSimTest spare-dead backup-agent-outdated
             app/SecondClusterSimTest other-cluster
             app/ClusterRestoreSimTest seatless-data

@@ -50,7 +50,11 @@ public final class ConfigLoader {
             return new Rejected(List.copyOf(errors));
         }
         GrammeConfig config = new ConfigBuilder(values).config(secret, previous, tokens);
-        return new Loaded(config, effectiveSettings(values, tokens), List.copyOf(warnings));
+        return new Loaded(
+                config,
+                effectiveSettings(values, tokens),
+                List.copyOf(warnings),
+                new ParsedSettings(values, config.cluster()));
     }
 
     private Optional<Secret> secret(

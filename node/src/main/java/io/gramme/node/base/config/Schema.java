@@ -367,7 +367,7 @@ final class Schema {
             "log.level",
             ValueTypes.choice(LogLevel.class, LogLevel::text),
             "info",
-            "Least severe level that is written.");
+            "Least severe level that is written. `debug` adds the connections to other nodes.");
     static final Setting<LogFormat> LOG_FORMAT = add(
             "log.format",
             ValueTypes.choice(LogFormat.class, LogFormat::text),

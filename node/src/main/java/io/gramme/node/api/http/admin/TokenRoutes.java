@@ -106,6 +106,9 @@ public final class TokenRoutes implements AdminRoutes {
             }
             json.put("from", token.configured() ? "configuration" : "cluster");
             json.put("state", state(token.status()));
+            if (token.configured() && exchange.caller().grant().allows(Permission.ADMIN, null)) {
+                json.put("fingerprint", token.hash().fingerprint());
+            }
             if (token.lastUsedMillis() > 0) {
                 json.put("lastUsed", formatTime(token.lastUsedMillis()));
             }
