@@ -2028,7 +2028,7 @@ paths:
     get:
       tags: [operations]
       operationId: config
-      summary: Returns the effective settings, the source of each, and `warnings` about them and the machine. Secrets are hidden.
+      summary: Returns the effective settings, the source of each, and `warnings` about them and the machine. Secrets are hidden. `shared` has an opaque text for each setting that should be equal on all nodes, which for a secret is a short fingerprint and needs admin permission.
       responses: {"200": {description: Settings.}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /v1/admin/config, status: 200, contains: replication.n}]
   /v1/admin/log:
@@ -3093,6 +3093,7 @@ components:
             from: {type: string, enum: [cluster, configuration]}
             state: {type: string, enum: [active, expired, replaced], description: "`replaced` means that the configuration has a token with the same name."}
             lastUsed: {type: string, format: date-time, description: The last use on this node since it started.}
+            fingerprint: {type: string, description: Four hex digits that tell configured tokens of one name apart. Only shown with admin permission.}
     BackupRanges:
       type: array
       maxItems: 20
