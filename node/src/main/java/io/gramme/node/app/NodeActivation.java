@@ -117,17 +117,16 @@ final class NodeActivation {
         NodeStore openStore = store;
         if (openStore != null && !ready && !stopping) {
             ready = true;
-            reportSize(openStore.engine());
+            inspect(openStore.engine());
             readyTasks.forEach(Runnable::run);
             readyTasks.clear();
         }
     }
 
-    /** Periodically updates the engine's size metrics. */
-    private void reportSize(Engine engine) {
+    private void inspect(Engine engine) {
         if (!stopping) {
-            engine.reportSize();
-            ports.control().timers().schedule(STATS_INTERVAL_MILLIS, () -> reportSize(engine));
+            engine.inspect();
+            ports.control().timers().schedule(STATS_INTERVAL_MILLIS, () -> inspect(engine));
         }
     }
 

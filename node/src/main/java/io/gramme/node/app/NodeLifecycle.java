@@ -111,7 +111,7 @@ final class NodeLifecycle {
         });
         parts.hooks()
                 .damageReports()
-                .reportTo(node.shards.trust()::onLogDamage, new DiskMonitor(node.publisher(), node.events()));
+                .reportTo(node.shards::onLogDamage, new DiskMonitor(node.publisher(), node.events()));
     }
 
     private void onRing(KnownRing ring) {

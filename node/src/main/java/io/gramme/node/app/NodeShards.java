@@ -230,6 +230,11 @@ final class NodeShards {
         all.forEach(shard -> shard.loop().loop().execute(() -> shard.setPaused(paused)));
     }
 
+    void onLogDamage(int segment) {
+        trust.onLogDamage();
+        repair.sweep(segment, trust::setSweeping);
+    }
+
     /** Starts the services that need an open store. */
     void onStore(Engine engine) {
         double fraction = ports.randomness().fork("scrub").nextDouble();

@@ -8,7 +8,7 @@ public enum Work {
     MERGE("merge", false),
     /** A merge whose result exceeds the storage limit. */
     SIZE("size", false),
-    /** The repair of an unreadable record, which waits for an owner that is down and leaving the ring. */
+    /** The repair of an unreadable record, which has no other owner, or waits for one that is down and leaving the ring. */
     DAMAGE("damage", false),
     /** The extraction of a record's terms for secondary indexes. */
     INDEX("index", false),

@@ -19,6 +19,10 @@ public enum NodeWarning {
     UNREADABLE_METADATA("unreadable-metadata", true, "gramme doctor shows each node's release; finish the upgrade"),
     STRAY_NODE("stray-node", true, "correct cluster.name and cluster.seeds on the other node, or stop it"),
     COPIED_DIRECTORY("copied-directory", true, "stop the node that was started on the copy"),
+    SEGMENT_DELETED(
+            "segment-deleted",
+            true,
+            "exclude the data directory from cleanup jobs, and run gramme node compact before you stop the node"),
     SETTINGS_CONFLICT(
             "settings-conflict", true, "check that the bucket's applications expect the setting that is kept");
 

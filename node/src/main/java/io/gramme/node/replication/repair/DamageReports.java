@@ -11,6 +11,7 @@ import io.gramme.node.store.storage.log.SegmentFile;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,11 +24,11 @@ public final class DamageReports implements EngineEvents {
     private final StorageMetrics metrics;
     private final Consumer<RecoveryProgress> onRecovery;
     private final Set<Integer> damagedGroups = new TreeSet<>();
-    private @Nullable Runnable onLogDamage;
+    private final Set<Integer> damagedSegments = new TreeSet<>();
+    private @Nullable IntConsumer onLogDamage;
     private @Nullable DiskMonitor monitor;
     private @Nullable DiskSpaceState diskSpace;
     private @Nullable IndexDamage rebuildCause;
-    private boolean damageFound;
 
     /** @param onRecovery called directly, because the node does not exist yet during recovery */
     public DamageReports(SerialExecutor control, StorageMetrics metrics, Consumer<RecoveryProgress> onRecovery) {
@@ -39,15 +40,13 @@ public final class DamageReports implements EngineEvents {
     /**
      * Sets the listeners on the control loop and replays the reports received so far.
      *
-     * @param logDamage called for each lost range of the log
+     * @param logDamage receives the segment of each lost range of the log
      */
-    public void reportTo(Runnable logDamage, DiskMonitor diskMonitor) {
+    public void reportTo(IntConsumer logDamage, DiskMonitor diskMonitor) {
         control.execute(() -> {
             onLogDamage = logDamage;
             monitor = diskMonitor;
-            if (damageFound) {
-                logDamage.run();
-            }
+            damagedSegments.forEach(logDamage::accept);
             damagedGroups.forEach(diskMonitor::onIndexDamage);
             if (rebuildCause != null) {
                 diskMonitor.onIndexRebuild(rebuildCause);
@@ -83,9 +82,19 @@ public final class DamageReports implements EngineEvents {
                     damage.toOffset(),
                     damage.reason());
             metrics.unreadable();
-            damageFound = true;
-            if (onLogDamage != null) {
-                onLogDamage.run();
+            if (onLogDamage == null) {
+                damagedSegments.add(damage.segment());
+            } else {
+                onLogDamage.accept(damage.segment());
+            }
+        });
+    }
+
+    @Override
+    public void onSegmentDeleted(int segment) {
+        control.execute(() -> {
+            if (monitor != null) {
+                monitor.onSegmentDeleted(segment);
             }
         });
     }

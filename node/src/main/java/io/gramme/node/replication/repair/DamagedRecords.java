@@ -4,6 +4,7 @@ import io.gramme.common.time.Backoff;
 import io.gramme.node.replication.repair.RecordRepair.Result;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -73,6 +74,14 @@ public final class DamagedRecords {
     /** Returns the number of records that are waiting for repair. */
     public int pendingCount() {
         return pending.size();
+    }
+
+    /** Whether a waiting record has another owner, from which it can be repaired. */
+    boolean hasRepairable() {
+        Ring ring = ports.views().current().ring();
+        return ring != null
+                && pending.values().stream()
+                        .anyMatch(partition -> ring.current(partition).size() > 1);
     }
 
     private void repairNext() {

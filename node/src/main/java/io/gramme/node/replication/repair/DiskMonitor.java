@@ -2,10 +2,12 @@ package io.gramme.node.replication.repair;
 
 import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.ClusterViewPublisher;
+import io.gramme.node.cluster.membership.NodeWarning;
 import io.gramme.node.cluster.membership.WriteBlock;
 import io.gramme.node.cluster.transport.Shards;
 import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.log.DiskSpaceState;
+import io.gramme.node.store.storage.log.SegmentFile;
 
 /**
  * Reports disk problems to operators through alarms, and a full disk to peers through a gossip flag. It does not reject
@@ -25,6 +27,13 @@ public final class DiskMonitor {
     void onIndexDamage(int group) {
         events.reportAlarm("a part of the index cannot be read: keys of partitions " + group + ", "
                 + (group + Shards.INDEX_GROUPS) + " and so on are unreadable until the next start rebuilds it");
+    }
+
+    void onSegmentDeleted(int segment) {
+        events.raise(
+                NodeWarning.SEGMENT_DELETED,
+                "another program has deleted " + SegmentFile.path(segment)
+                        + " from the data directory; the node copies its records from the open file");
     }
 
     void onIndexRebuild(IndexDamage cause) {

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ public final class NodeRepair {
     private final Ports ports;
     private final List<ShardRepair> shards;
     private Consumer<IntPredicate> onStart = partitions -> {};
+    private int latestSweep;
 
     /**
      * The dependencies.
@@ -119,6 +121,23 @@ public final class NodeRepair {
                     statuses -> run.begin(task, statuses, partition));
         }
         return task;
+    }
+
+    /** Repairs the unreadable records of a damaged segment, and reports whether any such repair is in progress. */
+    public void sweep(int segment, Consumer<Boolean> onSweeping) {
+        int sweep = ++latestSweep;
+        onSweeping.accept(true);
+        ScatterGather.<Integer, Boolean>queryEach(
+                IntStream.range(0, shards.size()).boxed().toList(),
+                (shard, onSwept) -> ports.loops()
+                        .get(shard)
+                        .execute(() -> shards.get(shard)
+                                .sweep(segment, () -> ports.control().execute(() -> onSwept.accept(true)))),
+                swept -> {
+                    if (sweep == latestSweep) {
+                        onSweeping.accept(false);
+                    }
+                });
     }
 
     /** Reads the whole disk periodically. The engine reports any damage. */

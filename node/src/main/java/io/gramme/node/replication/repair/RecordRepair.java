@@ -137,10 +137,11 @@ final class RecordRepair {
             records.storage().prefetcher().whenCached(key, Part.RECORD, 0, () -> {
                 if (!abandoned) {
                     Result result = restore();
-                    if (result == Result.WAITING && absentLeaver != null) {
-                        records.storage()
-                                .guard()
-                                .report(Work.DAMAGE, key, absentLeaver + " may hold the only intact copy");
+                    if (result == Result.WAITING && (absentLeaver != null || !hasOtherOwners)) {
+                        String cause = hasOtherOwners
+                                ? absentLeaver + " may hold the only intact copy"
+                                : "it has no other owner";
+                        records.storage().guard().report(Work.DAMAGE, key, cause);
                     }
                     onEnd.accept(result);
                 }

@@ -26,6 +26,7 @@ public final class ShardRepair implements Scrubber.Listener {
     private final AntiEntropy antiEntropy;
     private final Scrubber scrubber;
     private final DamagedRecords damagedRecords;
+    private final DamageSweep sweep;
     private int[] partitions = {};
 
     /** The intervals of anti-entropy and the scrub. */
@@ -53,6 +54,7 @@ public final class ShardRepair implements Scrubber.Listener {
         this.antiEntropy = new AntiEntropy(ports, settings.antiEntropy);
         this.scrubber = new Scrubber(ports, settings.scrubInterval, this);
         this.damagedRecords = new DamagedRecords(ports, this::onRepaired);
+        this.sweep = new DamageSweep(ports, damagedRecords);
         antiEntropy.addRoundListener(this::onRound);
         antiEntropy.setPartitionFilter(partition -> trust.allows(partition, ReplicaUse.SEND_RECORDS));
         trust.onDue(antiEntropy::markDue);
@@ -67,6 +69,7 @@ public final class ShardRepair implements Scrubber.Listener {
         this.partitions = partitions.clone();
         antiEntropy.open(records, trees, hashSpace, partitions);
         damagedRecords.open(records);
+        sweep.open(records.storage(), this.partitions);
         scrubber.open(records, trees, hashSpace, partitions);
     }
 
@@ -91,7 +94,13 @@ public final class ShardRepair implements Scrubber.Listener {
     public void stop() {
         antiEntropy.stop();
         scrubber.stop();
+        sweep.stop();
         damagedRecords.stop();
+    }
+
+    /** See {@link DamageSweep#add}. */
+    void sweep(int segment, Runnable onSwept) {
+        sweep.add(segment, onSwept);
     }
 
     /** Sets the listener for partitions in which a strong key's record was lost to damage. */

@@ -34,6 +34,7 @@ public final class NodeTrust {
     private final byte[] persisted;
     private Consumer<Boolean> onUntrusted = hasUntrusted -> {};
     private boolean damaged;
+    private boolean sweeping;
     private boolean fromSnapshot;
     private boolean awaitingContact;
     /**
@@ -81,7 +82,13 @@ public final class NodeTrust {
 
     private void persist(int shard, byte[] encoded) {
         untrustedStore.update(shard, encoded);
-        onUntrusted.accept(untrustedStore.hasUntrusted());
+        setSweeping(sweeping);
+    }
+
+    /** The node reports that it is untrusted until the records of damaged segments are repaired too. */
+    public void setSweeping(boolean isSweeping) {
+        sweeping = isSweeping;
+        onUntrusted.accept(sweeping || untrustedStore.hasUntrusted());
     }
 
     /** Sets the listener that receives whether any partition is untrusted. Call before {@link #start}. */

@@ -324,6 +324,11 @@ public interface Storage {
         /** Payload length in bytes. */
         int payloadBytes();
 
+        /** The segment that holds the record, or 0 if it is not in one yet. */
+        default int segment() {
+            return 0;
+        }
+
         /** Reads the current payload: {@link Found}, {@link Unreadable}, or {@link Absent} if the key was removed. */
         ReadOutcome read();
 

@@ -243,7 +243,9 @@ final class Compactor {
             }
             try {
                 segment.file.close();
-                context.ports().files().delete(SegmentFile.path(segment.number));
+                if (context.ports().files().exists(SegmentFile.path(segment.number))) {
+                    context.ports().files().delete(SegmentFile.path(segment.number));
+                }
                 context.ports().files().forceDirectory(SegmentFile.DIRECTORY);
                 context.manifest().removeTruncationOffset(segment.number);
             } catch (IOException e) {

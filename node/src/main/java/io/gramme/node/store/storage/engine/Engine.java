@@ -394,14 +394,23 @@ public final class Engine {
     }
 
     /**
-     * Asynchronously reports the store's current size to the metrics. It also looks for dead segments if the packer has
-     * no ticks that do so, because a few small removals can free many segments without sealing one. Callable from any
-     * thread.
+     * Reports the store's size, and checks that the segments' files are intact. It also looks for dead segments if the
+     * packer has no ticks that do so, because a few small removals can free many segments without sealing one. Call it
+     * every few seconds, from any thread.
      */
+    public void inspect() {
+        reportSize();
+        ports.background().execute(() -> {
+            if (SegmentWatch.check(context)) {
+                compact((segments, bytes) -> {});
+            } else if (!ports.compression().isAvailable()) {
+                compactor.checkForWork();
+            }
+        });
+    }
+
+    /** Asynchronously reports the store's current size to the metrics. Callable from any thread. */
     public void reportSize() {
-        if (!ports.compression().isAvailable()) {
-            ports.background().execute(compactor::checkForWork);
-        }
         StorageSizeCollector.start(context, shards, () -> {});
     }
 

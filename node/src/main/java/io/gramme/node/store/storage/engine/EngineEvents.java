@@ -37,6 +37,9 @@ public interface EngineEvents {
         onIndexDamage(group, cause);
     }
 
+    /** Another program has deleted a segment's file. Nothing is lost if the node runs until it has copied the records. */
+    default void onSegmentDeleted(int segment) {}
+
     /** Recovery is about to read the next segment. Called on the thread that opens the engine. */
     default void onRecovery(RecoveryProgress progress) {}
 

@@ -28,6 +28,7 @@ final class OverlayCursor implements Storage.Cursor {
     private @Nullable Key key;
     private @Nullable Header header;
     private int payloadBytes;
+    private int segment;
     private Storage.@Nullable Unreadable interruption;
 
     OverlayCursor(ShardStorage shard, GroupStore group, KeySpace space, byte[] from, byte[] to) {
@@ -54,6 +55,7 @@ final class OverlayCursor implements Storage.Cursor {
             int order = pendingKey == null
                     ? 1
                     : step == IndexCursor.Step.END ? -1 : IndexKey.compare(pendingKey, index.key());
+            segment = 0;
             boolean present = order <= 0 ? advancePending(pendingKey, order == 0) : advanceIndexed();
             if (present) {
                 return true;
@@ -86,6 +88,7 @@ final class OverlayCursor implements Storage.Cursor {
         Key nextKey = IndexKey.key(indexKey);
         if (newer == null) {
             IndexEntry entry = index.entry();
+            segment = entry.segment();
             return setCurrent(indexKey, nextKey, entry.header(), ShardStorage.payloadBytes(entry, nextKey));
         }
         return newer.entry != null && setCurrent(indexKey, nextKey, newer.entry.header(), newer.entry.payload().length);
@@ -112,6 +115,11 @@ final class OverlayCursor implements Storage.Cursor {
     @Override
     public int payloadBytes() {
         return payloadBytes;
+    }
+
+    @Override
+    public int segment() {
+        return segment;
     }
 
     @Override

@@ -87,6 +87,7 @@ final class Packer {
                 && !segment.isPacked()
                 && !segment.incompressible
                 && !segment.damaged
+                && !segment.fileDeleted
                 && segment.packingFailures < MAX_FAILURES
                 && segment.deletableAfterPosition == 0
                 && !segment.busy;

@@ -27,6 +27,10 @@ final class SegmentCatalog {
 
         /** Whether part of the segment or of its index is unreadable. It is then kept until it has no live frames. */
         boolean damaged;
+        /** Whether another program has deleted its file, whose records are lost unless they are relocated. */
+        boolean fileDeleted;
+        /** The length of its file at the {@link SegmentWatch}'s last check. */
+        long observedBytes;
         /** Whether its removals were released, which happens once it is the oldest segment. */
         boolean removalsReleased;
         /** The segment can be deleted once the manifest has reached this position; 0 while it is still needed. */

@@ -226,7 +226,9 @@ final class SegmentSelector {
                     && !segment.damaged
                     && !segment.busy
                     && roomToRelocate(segment) <= movableBytes;
-            if (!eligible || ratio >= bestRatio) {
+            if (eligible && segment.fileDeleted) {
+                return segment;
+            } else if (!eligible || ratio >= bestRatio) {
                 continue;
             }
             double costlyRatio = Math.max(pressureRatio, requestedLiveRatio.applyAsDouble(segment));

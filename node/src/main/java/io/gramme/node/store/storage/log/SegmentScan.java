@@ -58,6 +58,17 @@ public final class SegmentScan {
         return new SegmentScan(file, segment, from, end, SMALL_WINDOW_BYTES);
     }
 
+    /** Whether the last bytes of a file are the segment's seal. */
+    public static boolean endsWithSeal(Files.ReadFile file, int segment) {
+        try {
+            int size = Math.toIntExact(file.size());
+            SegmentScan scan = of(file, segment, Math.max(0, size - FrameFormat.SEAL_FRAME_BYTES), size);
+            return scan.next() == null && scan.endReason() == EndReason.SEALED;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     private SegmentScan(Files.ReadFile file, int segment, int from, int end, int windowBytes) {
         this.file = file;
         this.segment = segment;

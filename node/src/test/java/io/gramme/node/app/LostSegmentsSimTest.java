@@ -1,0 +1,137 @@
+package io.gramme.node.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gramme.node.api.http.SimHttpCluster;
+import io.gramme.node.base.runtime.sim.SimFiles;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A segment that another program deletes or shortens is noticed and repaired. */
+@Tag("full")
+class LostSegmentsSimTest {
+    private static final int KEYS = 60;
+
+    private SimHttpCluster cluster;
+
+    private void startAndFill(int nodes, boolean packed) {
+        cluster = SimHttpCluster.start(
+                nodes,
+                Map.of("replication.partitions", "8", "storage.segment", "1MiB", "storage.compression", "" + packed));
+        for (int key = 0; key < KEYS; key++) {
+            assertThat(cluster.data(0)
+                            .send("PUT", "/v1/kv/b/k" + key + "?w=" + nodes, value(key))
+                            .status())
+                    .isEqualTo(204);
+        }
+        cluster.admin(0).send("POST", "/v1/admin/compact", "{}");
+        cluster.run(Duration.ofSeconds(20));
+    }
+
+    private static String value(int key) {
+        byte[] bytes = new byte[40_000];
+        new Random(key).nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
+    }
+
+    private SimFiles disk() {
+        return cluster.nodes().disk(0);
+    }
+
+    private List<String> segments() {
+        return disk().list("log").stream().map(name -> "log/" + name).toList();
+    }
+
+    private JsonNode status() {
+        return cluster.admin(0).get("/v1/admin/cluster").json();
+    }
+
+    private void assertFirstNodeHasAllKeys(int nodes) {
+        cluster.await("health", this::status, status -> status.path("healthy").asBoolean());
+        IntStream.range(1, nodes).forEach(cluster.nodes()::kill);
+        for (int key = 0; key < KEYS; key++) {
+            assertThat(cluster.data(0).get("/v1/kv/b/k" + key + "?r=1").text().equals(value(key)))
+                    .as("k%d is readable", key)
+                    .isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void oldSegmentsThatAreLostWhileTheNodeIsStoppedAreRepaired(boolean shortened, boolean packed) throws IOException {
+        startAndFill(3, packed);
+        cluster.nodes().stop(0);
+        for (String segment : segments().subList(0, 3)) {
+            if (shortened) {
+                disk().truncate(segment, disk().size(segment) - 100_000);
+            } else {
+                disk().delete(segment);
+            }
+        }
+
+        cluster.startNodes(0);
+
+        assertFirstNodeHasAllKeys(3);
+        cluster.nodes().stop(0);
+        cluster.startNodes(0, 1, 2);
+        assertThat(cluster.admin(0).get("/v1/admin/events").text()).doesNotContain("damaged");
+    }
+
+    @Test
+    void aSegmentThatIsShortenedWhileTheNodeRunsIsRepaired() throws IOException {
+        startAndFill(3, false);
+
+        disk().truncate(segments().get(1), 1_000);
+        cluster.run(Duration.ofSeconds(10));
+
+        assertFirstNodeHasAllKeys(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRunningNodeSavesTheRecordsOfDeletedSegments(boolean packed) throws IOException {
+        startAndFill(1, packed);
+
+        for (String segment : segments()) {
+            disk().delete(segment);
+        }
+        assertThat(cluster.data(0).send("PUT", "/v1/kv/b/late", "x").status()).isEqualTo(204);
+        cluster.run(Duration.ofSeconds(20));
+
+        assertThat(status().path("troubles").findValuesAsText("reason")).containsExactly("segment-deleted");
+        cluster.nodes().kill(0);
+        cluster.startNodes(0);
+        assertFirstNodeHasAllKeys(1);
+        assertThat(cluster.data(0).get("/v1/kv/b/late").text()).isEqualTo("x");
+    }
+
+    @Test
+    void aSoleOwnerReportsItsLostKeysUntilTheFileIsBack() throws IOException {
+        startAndFill(1, false);
+        cluster.nodes().stop(0);
+        String segment = segments().get(0);
+        disk().rename(segment, "log/aside");
+
+        cluster.startNodes(0);
+        cluster.run(Duration.ofSeconds(10));
+
+        assertThat(status().path("state").asText()).isEqualTo("degraded");
+        assertThat(status().toString()).contains("it has no other owner");
+        assertThat(cluster.data(0).get("/v1/kv/b/k0").status()).isEqualTo(503);
+        cluster.nodes().stop(0);
+        disk().rename("log/aside", segment);
+        cluster.startNodes(0);
+        assertFirstNodeHasAllKeys(1);
+    }
+}
