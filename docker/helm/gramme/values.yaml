@@ -58,8 +58,8 @@ updateStrategy: RollingUpdate
 # The pause after each pod of a rolling update, in which clients find the pod's new address in DNS. Before
 # Kubernetes 1.34, it delays each pod's first readiness probe instead.
 minReadySeconds: 30
-# The chart refuses an upgrade that would stop a pod while another one is not ready. To upgrade anyway, set this to the
-# revision in the error message. It has no effect on later revisions.
+# The chart refuses an upgrade that would stop a pod while another one is not ready, or while gramme node ok-to-stop
+# refuses. To upgrade anyway, set this to the revision in the error message. It has no effect on later revisions.
 forceRevision: 0
 
 storage:

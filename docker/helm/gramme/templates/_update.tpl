@@ -26,5 +26,25 @@ Arguments: the root context, and the checksum of the new pod template.
 {{- fail (printf "pod %s is not ready, and this upgrade would also stop %s, which can cost the cluster its quorum. Repair %s first. If it needs this upgrade, add --set updateStrategy=OnDelete and then delete that pod. To upgrade anyway, add --set forceRevision=%d" $down $pod $down $root.Release.Revision) -}}
 {{- end -}}
 {{- end -}}
+{{- else if and $changed (ge $replicas 3) }}
+{{- /*
+Ready pods can still depend on each other, for example while a disk is full. Only the cluster's refusal, which is exit
+code 10, stops the upgrade; the upgrade may be what repairs the credentials of this check.
+*/}}
+apiVersion: v1
+kind: Pod
+metadata:
+  name: {{ $name }}-ok-to-stop
+  labels:
+    app.kubernetes.io/instance: {{ $root.Release.Name | quote }}
+    app.kubernetes.io/managed-by: {{ $root.Release.Service }}
+  annotations:
+    helm.sh/hook: pre-upgrade
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+{{- $advice := printf "echo 'To upgrade anyway, add --set forceRevision=%d'" (add1 $root.Release.Revision) }}
+{{- $script := printf "gramme node ok-to-stop --each --timeout 1m || [ $? != 10 ] || { %s; exit 1; }" $advice }}
+{{ include "gramme.commandPod" (list $root "ok-to-stop" $script) }}
+---
 {{- end -}}
 {{- end }}

@@ -85,7 +85,9 @@ class InstalledNodesIT {
         runOk(1, "plan join n2");
         runOk(1, "plan commit --allow-fewer");
         Files.writeString(node(2).resolve("secret"), "34".repeat(32));
-        Result refused = runOn(2, "node restart");
+        runOk(1, "cluster wait --for balanced");
+        assertThat(runOn(2, "node restart").err()).contains("if n2 stopped now", "--force");
+        Result refused = runOn(2, "node restart --force");
         assertThat(refused.code()).isEqualTo(ExitCodes.UNHEALTHY);
         assertThat(refused.err()).contains("no cluster.secret in common").contains("restart no other node");
         Files.writeString(node(2).resolve("secret"), "12".repeat(32));
@@ -96,6 +98,18 @@ class InstalledNodesIT {
         Result anonymous = runOn(2, "put b/k v -e https://127.0.0.2:" + nodes.basePort());
         assertThat(anonymous.code()).isEqualTo(ExitCodes.AUTH);
         assertThat(anonymous.err()).contains("tls.clientCa").contains("pass --cert FILE");
+    }
+
+    @Test
+    void restartKeepsANodeRunningThatWouldNotStartAgain() throws IOException {
+        runOk(1, "node start");
+        String pid = Files.readString(node(1).resolve("pid"));
+        Files.writeString(node(1).resolve("gramme.yaml"), "repair: {throtle: 1MiB/s}\n", StandardOpenOption.APPEND);
+
+        assertThat(runOn(1, "node restart").err()).contains("n1 keeps running", "throtle");
+
+        assertThat(node(1).resolve("pid")).hasContent(pid);
+        assertThat(runOk(1, "node ok-to-stop").err()).contains("n1 can stop now");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -42,6 +43,10 @@ class ChartUpgradeIT {
 
     /** @param podStates a letter for each pod: R is ready, N is not ready, and M is missing */
     private static StatefulSet upgrade(Map<String, Object> values, String podStates) {
+        return render(values, podStates).the(StatefulSet.class, NAME);
+    }
+
+    private static Chart render(Map<String, Object> values, String podStates) {
         List<HasMetadata> existing = new ArrayList<>(List.of(secret));
         existing.add(new StatefulSetBuilder(statefulSet)
                 .withNewStatus()
@@ -63,7 +68,7 @@ class ChartUpgradeIT {
                         .build());
             }
         }
-        return Chart.render(Chart.DIRECTORY, "shop", values, existing).the(StatefulSet.class, NAME);
+        return Chart.render(Chart.DIRECTORY, "shop", values, existing);
     }
 
     private static PodTemplateSpec template(Map<String, Object> values, Secret existing) {
@@ -100,6 +105,20 @@ class ChartUpgradeIT {
                         .getUpdateStrategy()
                         .getType())
                 .isEqualTo("OnDelete");
+    }
+
+    @Test
+    void asksTheClusterBeforeItStopsReadyPods() {
+        Pod hook = render(NEW_IMAGE, "RRR").the(Pod.class, NAME + "-ok-to-stop");
+
+        assertThat(hook.getMetadata().getAnnotations()).containsEntry("helm.sh/hook", "pre-upgrade");
+        assertThat(hook.getSpec().getContainers().get(0).getArgs().get(0))
+                .contains("gramme node ok-to-stop --each", "--set forceRevision=2");
+        assertThat(render(Map.of("replicas", 4), "RRR").objects())
+                .noneMatch(object -> object.getMetadata().getName().endsWith("-ok-to-stop"));
+        assertThat(render(Map.of("image.tag", "next", "forceRevision", 1), "RRR")
+                        .objects())
+                .doesNotContain(hook);
     }
 
     @Test

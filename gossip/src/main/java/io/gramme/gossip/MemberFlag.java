@@ -37,7 +37,9 @@ public enum MemberFlag {
     /** The certificate that it presents to clients is not valid for its advertised host. */
     CERTIFICATE_HOST(16),
     /** Stores a bucket that would be full at the next feature level. */
-    UPGRADE_FILLS_BUCKET(17);
+    UPGRADE_FILLS_BUCKET(17),
+    /** Cannot exchange packets with a live member of its region. */
+    CUT_LINK(18);
 
     private final int bit;
 

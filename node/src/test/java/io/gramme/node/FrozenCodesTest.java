@@ -81,7 +81,7 @@ class FrozenCodesTest {
             read, write, admin, backup
             read-only, disk-full, shard-stuck, draining, restored, clock-ahead, seatless-data, \
             certificate-files, certificate-ends, strong-rejoining, strong-needs-recovery, untrusted, failing-keys, \
-            work-stalled, certificate-host, upgrade-fills-bucket
+            work-stalled, certificate-host, upgrade-fills-bucket, cut-link
             request, merge, size, damage, index, handoff, transfer, repair, purge, expiry, restore, task
             running, cancelling, done, failed, cancelled
             stored 0, known 1, disk full 2, unreadable 3, too large 4, mark refused 5, hints full 6

@@ -49,13 +49,13 @@ final class HealthCheck {
     void run() {
         Randomness random = run.simulation.fork("lasting faults");
         int choice = random.nextInt(3);
-        if (choice == 2) {
-            return;
-        }
         Ring ring = Objects.requireNonNull(cluster.newestRing());
         ring.regions().all().forEach(region -> run.regionOracles.onFaultIn(region.name()));
         run.workload.readCheck().responderTracker().onLocalFault();
-        if (choice == 0) {
+        if (choice == 2) {
+            new SafeStopCheck(run, liveness, random).run();
+            return;
+        } else if (choice == 0) {
             checkWithLastingFaults(ring, random);
         }
         if (run.oracle.hasNoProblems()) {
@@ -98,11 +98,13 @@ final class HealthCheck {
             case KILLED -> cluster.machine(machine).kill(Crash.syncedOnly());
             case DRAINED -> RingChangeFixture.drain(cluster.node(machine).node());
             case CUT_OFF -> {}
-            case FULL -> {
-                cluster.machine(machine).disk().setCapacity(DISK_BYTES);
-                cluster.machine(machine).disk().setOtherUsageBytes(DISK_BYTES - FREE_BYTES_WHEN_FULL);
-            }
+            case FULL -> fillDisk(cluster.machine(machine));
         }
+    }
+
+    static void fillDisk(SimNode<RunningNode> machine) {
+        machine.disk().setCapacity(DISK_BYTES);
+        machine.disk().setOtherUsageBytes(DISK_BYTES - FREE_BYTES_WHEN_FULL);
     }
 
     /**

@@ -97,12 +97,19 @@ final class LivenessCheck {
 
     /** Writes and reads every partition of a bucket without settings at one node, twice if need be. Returns the failures. */
     List<String> probeDefaults(int machine) {
+        return failures(machine).entrySet().stream()
+                .map(failed -> failed.getKey() + " fails: " + failed.getValue())
+                .toList();
+    }
+
+    /** Like {@link #probeDefaults}, and returns the result of each failed probe by its description. */
+    Map<String, String> failures(int machine) {
         List<Probe> probes = new ArrayList<>();
         addProbes("health", List.of(machine), probes);
-        return runProbes(List.copyOf(runProbes(probes).keySet())).entrySet().stream()
-                .map(failed -> failed.getKey().description + " fails: "
-                        + failed.getValue().result())
-                .toList();
+        Map<String, String> failures = new LinkedHashMap<>();
+        runProbes(List.copyOf(runProbes(probes).keySet()))
+                .forEach((probe, call) -> failures.put(probe.description, String.valueOf(call.result())));
+        return failures;
     }
 
     private void addProbes(String bucket, List<Integer> machines, List<Probe> probes) {

@@ -3,6 +3,8 @@ package io.gramme.cli.cluster;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.NodeTask;
+import io.gramme.cli.api.StopPermission;
+import io.gramme.cli.api.StopPermission.ForceOption;
 import io.gramme.cli.api.Task;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
@@ -17,6 +19,7 @@ import picocli.CommandLine.Parameters;
 final class DrainCommand implements Callable<Integer> {
     private final CliContext cli;
     private final String action;
+    private final ForceOption force = new ForceOption();
 
     @Parameters(
             arity = "0..1",
@@ -32,11 +35,12 @@ final class DrainCommand implements Callable<Integer> {
 
     /** {@code node drain}, which also waits until the node has handed off the data that it holds for others. */
     static CommandLine drain(CliContext cli) {
-        return subcommand(
+        CommandLine drain = subcommand(
                 cli,
                 "drain",
                 "Stops a node from serving clients and hands off the data it holds for others. It remains"
                         + " a replica.");
+        return drain.addMixin("force", drain.<DrainCommand>getCommand().force);
     }
 
     /** {@code node undrain}. */
@@ -52,7 +56,11 @@ final class DrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Task task = NodeTask.run(cli, AdminClient.ofExactNode(cli, node), "/v1/admin/" + action, Json.object());
+        AdminClient admin = AdminClient.ofExactNode(cli, node);
+        if (action.equals("drain") && !force.isSet) {
+            StopPermission.require(() -> StopPermission.refusal(admin, null));
+        }
+        Task task = NodeTask.run(cli, admin, "/v1/admin/" + action, Json.object());
         cli.console().document(task.document(), () -> task.node() + ": " + task.detailOr(action + " is done") + "\n");
         return ExitCodes.OK;
     }

@@ -39,6 +39,7 @@ public final class NodeCommand {
                 .addSubcommand("start", NodeLifecycleCommand.start(cli))
                 .addSubcommand("stop", NodeLifecycleCommand.stop(cli))
                 .addSubcommand("restart", NodeLifecycleCommand.restart(cli))
+                .addSubcommand("ok-to-stop", new OkToStopCommand(cli))
                 .addSubcommand("drain", DrainCommand.drain(cli))
                 .addSubcommand("undrain", DrainCommand.undrain(cli));
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.ConfirmationPrompt;
+import io.gramme.cli.api.StopPermission.ForceOption;
 import io.gramme.cli.command.AmountConverters;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -15,6 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Performs a rolling restart with a user-supplied command, to apply new settings or another release. */
@@ -22,7 +24,7 @@ import picocli.CommandLine.Option;
         name = "restart",
         description = {
             "Restarts all nodes, one at a time, to apply changed settings or a new release.",
-            "Drains a node, runs your command for it, and waits until all nodes are ready. Stops at"
+            "Checks that a node can stop and start again, drains it, runs your command for it, and waits until all nodes are ready. Stops at"
                     + " the first failure and shows how to resume."
         })
 final class RestartCommand implements Callable<Integer> {
@@ -53,6 +55,9 @@ final class RestartCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Shows the planned restarts without performing them.")
     boolean dryRun;
 
+    @Mixin
+    ForceOption force = new ForceOption();
+
     RestartCommand(CliContext cli) {
         this.cli = cli;
     }
@@ -72,7 +77,7 @@ final class RestartCommand implements Callable<Integer> {
                 "these nodes will be restarted one at a time: " + joinNames(plan.toRestart()),
                 "restart " + (plan.toRestart().size() == 1 ? "it" : "them") + " now?",
                 "to restart");
-        RestartStep step = new RestartStep(cli, poller, template);
+        RestartStep step = new RestartStep(cli, poller, template, force.isSet);
         ObjectNode summary = Json.object();
         ArrayNode restarted = summary.putArray("restarted");
         TextTable table = new TextTable("NODE", "WAS", "IS", "SECONDS");

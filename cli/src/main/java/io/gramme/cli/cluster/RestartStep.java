@@ -3,7 +3,9 @@ package io.gramme.cli.cluster;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.ClusterStatus;
 import io.gramme.cli.api.NodeTask;
+import io.gramme.cli.api.StopPermission;
 import io.gramme.cli.api.Task;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -29,11 +31,13 @@ final class RestartStep {
     private final CliContext cli;
     private final RestartStatusPoller poller;
     private final CommandTemplate template;
+    private final boolean force;
 
-    RestartStep(CliContext cli, RestartStatusPoller poller, CommandTemplate template) {
+    RestartStep(CliContext cli, RestartStatusPoller poller, CommandTemplate template, boolean force) {
         this.cli = cli;
         this.poller = poller;
         this.template = template;
+        this.force = force;
     }
 
     /**
@@ -53,6 +57,7 @@ final class RestartStep {
                 OTHER_NODES_TIMEOUT,
                 () -> RestartPlan.describeBlocker(poller.poll(), name));
         RestartStatus before = statusOf(poller.poll(), name);
+        requireSafeRestart(before);
         long startNanos = System.nanoTime();
         ShutdownHook undrainHook =
                 new ShutdownHook("undrain", () -> undrainIfNotRestarted(name, secondsSince(startNanos)));
@@ -60,6 +65,8 @@ final class RestartStep {
             if (before.isServing()) {
                 cli.console().note(name + ": draining");
                 runTask(name, "drain");
+                // Delivering the hints can take minutes.
+                requireSafeRestart(before);
             }
             runCommand(name, template.expand(before.member()));
             awaitRestart(name, startNanos);
@@ -73,6 +80,20 @@ final class RestartStep {
         Result result = new Result(before.version(), after.version(), Math.round(secondsSince(startNanos)));
         cli.console().note(name + ": serving again after " + result.seconds() + " s, release " + result.newVersion());
         return result;
+    }
+
+    /** The restart of a node that does not respond can make nothing worse. */
+    private void requireSafeRestart(RestartStatus node) {
+        if (force || node.uptimeSeconds() < 0) {
+            return;
+        }
+        AdminClient admin = AdminClient.of(cli, node.name());
+        StopPermission.require(
+                () -> ClusterStatus.of(admin.get(ClusterStatus.ROUTE).json()).problems().stream()
+                        .filter(problem -> problem.reason().equals("config-invalid"))
+                        .map(ClusterStatus.MemberProblem::text)
+                        .findFirst()
+                        .orElseGet(() -> StopPermission.refusal(admin, null)));
     }
 
     private static RestartStatus statusOf(List<RestartStatus> statuses, String name) {

@@ -118,6 +118,27 @@ public record ManagedNodeDirectory(Path directory, String logName) {
         writePidFile(builder.start().toHandle(), logOffset);
     }
 
+    /** Has the release that would start check the configuration. */
+    public void requireValidConfiguration(String name) throws IOException {
+        Process check = new ProcessBuilder(
+                        launcher().toString(),
+                        "config",
+                        "check",
+                        "-c",
+                        configFile().toString())
+                .directory(directory.toFile())
+                .redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (check.onExit().join().exitValue() != 0) {
+            throw new CommandFailure(
+                    ExitCodes.ERROR,
+                    name + " keeps running, because it would not start again: " + output.strip(),
+                    "correct " + configFile() + ", and restart again");
+        }
+    }
+
     /** The start of a command that survives Ctrl-C. macOS has no setsid, but a JVM keeps ignoring ignored signals. */
     static List<String> detachedFromTerminal(Path setsid) {
         return Files.isExecutable(setsid)

@@ -1,6 +1,10 @@
 package io.gramme.cli.setup;
 
+import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.NodeHttp;
+import io.gramme.cli.api.StopPermission;
+import io.gramme.cli.api.StopPermission.ForceOption;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.local.ThisMachine;
@@ -17,8 +21,11 @@ import picocli.CommandLine.Option;
 /** Starts, stops or restarts the node that {@code gramme init} or {@code join} installed on this machine. */
 @Command
 public final class NodeLifecycleCommand implements Callable<Integer> {
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(3);
+
     private final CliContext cli;
     private final Action action;
+    private final ForceOption force = new ForceOption();
 
     private enum Action {
         START,
@@ -48,7 +55,12 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
 
     /** {@code node restart}. */
     public static CommandLine restart(CliContext cli) {
-        return subcommand(cli, "restart", Action.RESTART, "Restarts this machine's node and waits until it is ready.");
+        CommandLine restart = subcommand(
+                cli,
+                "restart",
+                Action.RESTART,
+                "Restarts this machine's node and waits until it is ready. Refuses if its configuration is invalid, or if stopping it would make requests fail.");
+        return restart.addMixin("force", restart.<NodeLifecycleCommand>getCommand().force);
     }
 
     private static CommandLine subcommand(CliContext cli, String name, Action action, String description) {
@@ -78,6 +90,10 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
                     .reportSuccess(node.name() + (wasRunning ? " is already running" : " is running") + " at "
                             + node.dataUri());
         } else {
+            String refusal = node.managedDirectory().process().isPresent() ? refusal(node) : "";
+            if (!refusal.isEmpty()) {
+                cli.console().warn(refusal);
+            }
             boolean wasRunning = node.managedDirectory().stop(node.name(), cli.timeoutOr(Duration.ZERO));
             cli.console().reportSuccess(node.name() + (wasRunning ? " has stopped" : " is not running"));
         }
@@ -106,6 +122,17 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
                 || (address.getHost() != null && ThisMachine.isLocalHost(address.getHost()));
     }
 
+    /** A node that cannot answer is hung, or no longer matches its files. Either is a reason to restart it. */
+    private String refusal(InstalledNode node) {
+        try {
+            NodeHttp http = new NodeHttp(CHECK_TIMEOUT, node.credentials());
+            return StopPermission.refusal(new AdminClient(http, node.adminUri(), List.of(node.adminUri())), null);
+        } catch (CommandFailure failure) {
+            cli.console().warn("cannot check whether " + node.name() + " may stop: " + failure.getMessage());
+            return "";
+        }
+    }
+
     private void restart(InstalledNode node) throws IOException {
         node.managedDirectory().requireManagedProcess(node.name(), "restart");
         if (node.managedDirectory().process().isEmpty()) {
@@ -114,6 +141,10 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
                     node.name() + " is not running",
                     "gramme node start" + NodeInstaller.directoryOption(directory)
                             + ", or under systemd: sudo systemctl start gramme");
+        }
+        if (!force.isSet) {
+            node.managedDirectory().requireValidConfiguration(node.name());
+            StopPermission.require(() -> refusal(node));
         }
         InstalledNodeStarter starter = new InstalledNodeStarter(cli, node);
         try {

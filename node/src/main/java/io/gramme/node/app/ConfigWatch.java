@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
  * that differs from the ring's, which only a plan changes. Confined to the control loop, except for {@link #start}.
  */
 final class ConfigWatch {
-    private static final long POLL_MILLIS = 5_000;
+    /** Shorter than a drain, after which a rolling restart reads the result. */
+    private static final long POLL_MILLIS = 2_000;
+
     private static final String ZONE = "node.zone";
     private static final String WEIGHT = "node.weight";
 
@@ -60,8 +62,17 @@ final class ConfigWatch {
         Member self = ring == null
                 ? null
                 : ring.members().byId(node.membership().self()).orElse(null);
-        update(node.events(), NodeWarning.CONFIG_CHANGED, describeChanges(current, self));
         Loaded valid = current instanceof Loaded loaded ? loaded : started;
+        update(
+                node.events(),
+                NodeWarning.CONFIG_INVALID,
+                current instanceof Rejected rejected
+                        ? "it would not start again: " + ConfigError.formatAll(rejected.errors())
+                        : "");
+        update(
+                node.events(),
+                NodeWarning.CONFIG_CHANGED,
+                current instanceof Loaded ? describeChanges(valid, self) : "");
         update(node.events(), NodeWarning.IGNORED_SETTING, self == null ? "" : describeIgnored(valid, self));
     }
 
@@ -73,11 +84,7 @@ final class ConfigWatch {
         }
     }
 
-    private String describeChanges(ConfigResult current, @Nullable Member self) {
-        if (current instanceof Rejected rejected) {
-            return "it would not start again: " + ConfigError.formatAll(rejected.errors());
-        }
-        Loaded loaded = (Loaded) current;
+    private String describeChanges(Loaded loaded, @Nullable Member self) {
         List<String> keys = new ArrayList<>(started.parsed().changedIn(loaded.parsed()));
         if (self != null) {
             keys.removeAll(List.of(ZONE, WEIGHT));

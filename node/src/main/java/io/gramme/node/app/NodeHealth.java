@@ -2,6 +2,7 @@ package io.gramme.node.app;
 
 import io.gramme.node.api.health.ClusterHealthGauges;
 import io.gramme.node.api.health.HealthInputs;
+import io.gramme.node.api.health.LinkSurvey;
 import io.gramme.node.api.health.ReplicationLag;
 import io.gramme.node.api.health.SingleFailures;
 import io.gramme.node.api.health.UnmetCondition;
@@ -44,6 +45,10 @@ public final class NodeHealth {
     public static SingleFailures singleFailures(Node node) {
         ClusterView view = view(node);
         return SingleFailures.of(view, Objects.requireNonNull(view.ring()), inputs(node));
+    }
+
+    public static LinkSurvey linkSurvey(Node node) {
+        return new LinkSurvey(node.views(0), node.transport(0), () -> unmetConditions(node), () -> inputs(node));
     }
 
     static HealthInputs inputs(Node node) {

@@ -19,6 +19,7 @@ import io.gramme.node.api.http.admin.RegionRoutes;
 import io.gramme.node.api.http.admin.RepairRoutes;
 import io.gramme.node.api.http.admin.RequestRoutes;
 import io.gramme.node.api.http.admin.SnapshotRoutes;
+import io.gramme.node.api.http.admin.StopRoutes;
 import io.gramme.node.api.http.admin.ThrottleRoutes;
 import io.gramme.node.api.http.admin.TokenRoutes;
 import io.gramme.node.api.http.admin.TransferRoutes;
@@ -209,6 +210,7 @@ final class NodeHttpSource implements HttpAssembly.ComponentSource {
                         new OperatorRoutes.Ports(node::engine, node.tasks(), node.control(), worker()), settings),
                 new SnapshotRoutes(snapshots),
                 new DrainRoutes(node.shards.drain()),
+                new StopRoutes(views(), peers(), NodeHealth.linkSurvey(node)),
                 new EventRoutes(node.events()),
                 new TokenRoutes(node.metadataMaps.tokens(), new SystemRandomness(), views()),
                 new BackupRoutes(BackupWiring.documents(node), node.metadataMaps.backup(), views()),

@@ -151,6 +151,7 @@ class KnownCausesSimTest {
                 NodeWarning.LOG_FILE,
                 NodeWarning.WRONG_REGION,
                 NodeWarning.CONFIG_CHANGED,
+                NodeWarning.CONFIG_INVALID,
                 NodeWarning.IGNORED_SETTING,
                 NodeWarning.COPIED_DIRECTORY,
                 NodeWarning.SETTINGS_CONFLICT);
@@ -161,6 +162,7 @@ class KnownCausesSimTest {
                         "n1 log-file",
                         "n1 wrong-region",
                         "n1 config-changed",
+                        "n1 config-invalid",
                         "n1 ignored-setting",
                         "n1 copied-directory",
                         "n1 settings-conflict");

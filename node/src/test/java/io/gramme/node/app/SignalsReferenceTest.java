@@ -21,6 +21,7 @@ class SignalsReferenceTest {
             app/ReadinessSimTest peers replacement refill
             app/SecondClusterSimTest bootstrap other-cluster
             app/KnownCausesSimTest refused
+            app/OkToStopSimTest majority
             api/http/ServiceHealthTest shard-stuck removed
             """;
 
@@ -30,7 +31,9 @@ class SignalsReferenceTest {
             app/StalledWorkSimTest work-stalled
             app/KnownCausesSimTest wrong-secret refused certificate-host ring-conflict unreadable-metadata stray-node
             app/KnownCausesSimTest reload-failed log-file wrong-region copied-directory settings-conflict audit-failing
-            app/KnownCausesSimTest config-changed ignored-setting
+            app/KnownCausesSimTest config-changed config-invalid ignored-setting
+            app/OkToStopSimTest cut-link
+            app/LostSegmentsSimTest segment-deleted
             app/SingleFailureSimTest spare-dead backup-agent-outdated
             app/SecondClusterSimTest other-cluster
             app/ClusterRestoreSimTest seatless-data

@@ -216,6 +216,22 @@ class SpareBrakesSimTest {
         assertThat(fixture.outage(1).text()).contains("volume is mounted");
     }
 
+    @Test
+    void theStatusReportsASpareThatIsTooSmallBeforeAnyMemberDies() {
+        SpareFixture fixture = new SpareFixture("aaa");
+        int spare = fixture.addSpare("a");
+        fixture.write(0, KEYS);
+        fixture.run(Duration.ofSeconds(90));
+        assertThat(NodeHealth.singleFailures(fixture.node(0).node).risks()).isEmpty();
+
+        leaveFree(fixture.node(spare).spec.files, 8_000);
+        fixture.run(Duration.ofSeconds(70));
+
+        assertThat(NodeHealth.singleFailures(fixture.node(0).node).risks())
+                .singleElement()
+                .satisfies(risk -> assertThat(risk.remedy()).contains("give it a larger one"));
+    }
+
     /** Leaves this much space below the default watermark. */
     private static void leaveFree(SimFiles disk, long bytes) {
         disk.setCapacity(DISK_BYTES);

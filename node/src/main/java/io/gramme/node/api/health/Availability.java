@@ -2,8 +2,6 @@ package io.gramme.node.api.health;
 
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.Condition;
-import io.gramme.node.cluster.membership.OwnerLiveness;
-import io.gramme.node.cluster.membership.PeerProblem;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.quorum.Quorums;
@@ -13,6 +11,7 @@ import io.gramme.ring.Ring;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -25,12 +24,15 @@ import java.util.Set;
 final class Availability {
     private static final Set<Condition> NOT_COORDINATING =
             Set.of(Condition.DRAINING, Condition.RESTORED, Condition.CLOCK_AHEAD);
+    private static final Set<Condition> NOT_VOTING = Set.of(Condition.RESTORED, Condition.STRONG_REJOINING);
 
     private final Ring ring;
     private final CoordinatorSettings quorums;
     private final BitSet readers = new BitSet();
     private final BitSet writers = new BitSet();
     private final BitSet coordinators = new BitSet();
+    private final BitSet voters = new BitSet();
+    private final BitSet writingVoters = new BitSet();
     private final BitSet drained = new BitSet();
     /** The members that may stand in for an owner. */
     private final BitSet fallbacks = new BitSet();
@@ -38,39 +40,37 @@ final class Availability {
     private final int fullSize;
     private final boolean allDrained;
 
-    /** @param ring the ring as seen from the region to judge */
+    /**
+     * Judges the requests to the node that has this view.
+     *
+     * @param ring the ring as seen from the region to judge
+     */
     Availability(ClusterView view, Ring ring, CoordinatorSettings quorums) {
-        this(view, ring, quorums, Set.of());
+        this(ring, quorums, MemberLinks.of(view, ring).reachableFrom(view.selfIndex(), Set.of()));
     }
 
-    /** @param failed the members to treat as down */
-    Availability(ClusterView view, Ring ring, CoordinatorSettings quorums, Set<Integer> failed) {
+    /** @param reachable the members that serve, with their conditions */
+    Availability(Ring ring, CoordinatorSettings quorums, Map<Integer, Set<Condition>> reachable) {
         this.ring = ring;
         this.quorums = quorums;
         this.fullSize = ReplicaSetHealth.fullSize(ring, ring.region());
-        OwnerLiveness liveness = new OwnerLiveness(view, ring);
-        // A node that is cut off needs long to declare its peers dead, but knows at once that it lacks a majority.
         List<Member> up = ring.localMembers().stream()
-                .filter(member -> liveness.isUp(member.index()))
-                .filter(member -> !failed.contains(member.index()))
-                .filter(member -> !view.unreachableMembers().contains(member.name()))
+                .filter(member -> reachable.containsKey(member.index()))
                 .toList();
-        up.forEach(member -> classify(member, view.peer(member.index())));
+        up.forEach(member -> classify(member, reachable.getOrDefault(member.index(), Set.of())));
         this.allDrained = !up.isEmpty() && drained.cardinality() == up.size();
     }
 
-    private void classify(Member member, ClusterView.PeerView peer) {
+    private void classify(Member member, Set<Condition> conditions) {
         int node = member.index();
-        Set<Condition> conditions = peer.conditions();
         drained.set(node, conditions.contains(Condition.DRAINING));
-        if (conditions.contains(Condition.SHARD_STUCK) || peer.problems().contains(PeerProblem.UNCONNECTED)) {
-            return;
-        }
         // A member does not gossip which of its partitions are untrusted, so it counts for none of them.
         readers.set(node, !conditions.contains(Condition.UNTRUSTED));
         writers.set(node, !conditions.contains(Condition.DISK_FULL));
         coordinators.set(node, writers.get(node) && Collections.disjoint(conditions, NOT_COORDINATING));
         fallbacks.set(node, writers.get(node) && member.isActive() && quorums.sloppy());
+        voters.set(node, Collections.disjoint(conditions, NOT_VOTING));
+        writingVoters.set(node, voters.get(node) && writers.get(node));
     }
 
     /** Whether all members that are up are drained, so that none accepts clients. */
@@ -106,12 +106,25 @@ final class Availability {
         return !hasCoordinator(owners) && count(owners, drained) > 0;
     }
 
-    private boolean isReadable(int partition) {
+    /** Whether the strong keys of a partition are in this region, and have majorities of its owners and its targets. */
+    boolean hasStrongMajority(int partition, boolean forChanges) {
+        BitSet nodes = forChanges ? writingVoters : voters;
+        return ring.hasStrongKeys()
+                && ring.regions().home().id() == ring.region().id()
+                && isMajority(ring.current(partition), nodes)
+                && isMajority(ring.target(partition), nodes);
+    }
+
+    private static boolean isMajority(ReplicaSet owners, BitSet nodes) {
+        return owners.isEmpty() || count(owners, nodes) > owners.size() / 2;
+    }
+
+    boolean isReadable(int partition) {
         return count(ring.current(partition), readers)
                 >= Quorums.defaultRead(quorums, ring, partition).count();
     }
 
-    private boolean isWritable(int partition) {
+    boolean isWritable(int partition) {
         ReplicaSet owners = ring.current(partition);
         ConsistencyLevel level = Quorums.defaultWrite(quorums, ring, partition);
         int writingOwners = count(owners, writers);

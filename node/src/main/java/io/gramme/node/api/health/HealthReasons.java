@@ -125,7 +125,11 @@ final class HealthReasons {
             } else if (absence != null) {
                 reasons.add(absence);
             }
-            peer.conditions().forEach(condition -> addCondition(reasons, member.name(), condition));
+            // A node with a cut link of its own names the other end below, which is more precise.
+            peer.conditions().stream()
+                    .filter(condition -> condition != Condition.CUT_LINK
+                            || !(view.hasCutLink() || member.index() == view.selfIndex()))
+                    .forEach(condition -> addCondition(reasons, member.name(), condition));
             addPausedMove(reasons, ring, member, peer);
             for (PeerProblem problem : peer.problems()) {
                 add(
@@ -226,6 +230,7 @@ final class HealthReasons {
                         + " file in tls.cert or tls.clientCa";
             case FAILING_KEYS -> "has keys that it cannot process or store; all other keys are served";
             case WORK_STALLED -> "has purges, index builds or feeds that have made no progress for ten minutes or more";
+            case CUT_LINK -> "cannot exchange packets with another live member";
             case CLOCK_AHEAD -> "does not timestamp new versions: its clock is ahead of its peers' clocks";
         };
     }
@@ -244,6 +249,7 @@ final class HealthReasons {
             case CERTIFICATE_ENDS -> "gramme cert renew on the machine that has the CA";
             case WORK_STALLED ->
                 "its log names the work; resolve any other problems first, then reduce the load or add nodes";
+            case CUT_LINK -> "gramme doctor names the member; open UDP and TCP between the two, in both directions";
             case CLOCK_AHEAD -> "timedatectl on its machine; gramme doctor shows the difference";
             case READ_ONLY,
                     DRAINING,

@@ -4,7 +4,6 @@ import io.gramme.node.cluster.backup.BackupStatus;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.Condition;
 import io.gramme.node.cluster.membership.OwnerLiveness;
-import io.gramme.node.cluster.membership.PeerProblem;
 import io.gramme.node.cluster.topology.Brake;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.ring.FeatureLevel;
@@ -32,6 +31,7 @@ public final class SingleFailures {
     private final ClusterView view;
     private final Ring ring;
     private final HealthInputs inputs;
+    private final MemberLinks links;
     private final List<Risk> risks = new ArrayList<>();
 
     /** The kinds of risks, most serious first. */
@@ -63,6 +63,7 @@ public final class SingleFailures {
         this.view = view;
         this.ring = ring;
         this.inputs = inputs;
+        this.links = MemberLinks.of(view, ring);
     }
 
     public static SingleFailures of(ClusterView view, Ring ring, HealthInputs inputs) {
@@ -182,16 +183,21 @@ public final class SingleFailures {
         }
     }
 
-    /** @param failed members of one region */
+    /**
+     * Besides what the {@link StopCheck} refuses, it counts the partitions that lack a quorum already.
+     *
+     * @param failed members of one region
+     */
     private boolean keepsQuorums(List<Member> failed, CoordinatorSettings quorums) {
         Set<Integer> nodes = failed.stream().map(Member::index).collect(Collectors.toSet());
         Ring region = ring.seenFromRegion(failed.get(0).region());
-        Availability after = new Availability(view, region, quorums, nodes);
+        Availability after = new Availability(region, quorums, links.reachableFrom(view.selfIndex(), nodes));
         StrongHealth strong = new StrongHealth(view, ring);
         boolean isServing = region.region().isServing();
         return IntStream.range(0, ring.shape().partitions().count())
-                .allMatch(p -> (!isServing || (after.isServed(p) && after.hasTargetQuorum(p)))
-                        && strong.hasMajorityWithout(p, nodes));
+                        .allMatch(p -> (!isServing || (after.isServed(p) && after.hasTargetQuorum(p)))
+                                && strong.hasMajorityWithout(p, nodes))
+                && !(isServing && new StopCheck(ring, links, failed).harms(quorums));
     }
 
     private boolean keepsVotes(List<Member> failed) {
@@ -210,7 +216,7 @@ public final class SingleFailures {
                 && !view.abstainingMembers().contains(member.index())
                 && !peer.conditions().contains(Condition.DISK_FULL)
                 && !peer.conditions().contains(Condition.SHARD_STUCK)
-                && !peer.problems().contains(PeerProblem.UNCONNECTED);
+                && !peer.isCutOff();
     }
 
     private boolean isUp(Member member) {

@@ -90,6 +90,13 @@ public final class ClusterView {
         public PeerView(Liveness liveness, boolean reachable) {
             this(liveness, reachable, Set.of(), Set.of());
         }
+
+        /** Whether the member is alive, but this node's requests to it fail. */
+        public boolean isCutOff() {
+            return problems.contains(PeerProblem.UNCONNECTED)
+                    || problems.contains(PeerProblem.INBOUND_BLOCKED)
+                    || problems.contains(PeerProblem.OUTBOUND_BLOCKED);
+        }
     }
 
     /** The newest known ring version, seen from this node's region, or {@code null} before bootstrap or joining. */
@@ -179,6 +186,14 @@ public final class ClusterView {
     /** Whether this node is a ring member with {@link Condition#SHARD_STUCK}. */
     public boolean isStuck() {
         return selfIndex != NOT_JOINED && peer(selfIndex).conditions().contains(Condition.SHARD_STUCK);
+    }
+
+    /** Whether this node is cut off from a live member of its region. */
+    public boolean hasCutLink() {
+        return ring != null
+                && selfIndex != NOT_JOINED
+                && ring.localMembers().stream()
+                        .anyMatch(member -> peer(member.index()).isCutOff());
     }
 
     /** Returns a node's name for messages, or its index if the ring does not list it. */

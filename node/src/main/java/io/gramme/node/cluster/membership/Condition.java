@@ -39,7 +39,9 @@ public enum Condition {
     /** The certificate presented to clients is not valid for the advertised host. */
     CERTIFICATE_HOST("certificate-host", MemberFlag.CERTIFICATE_HOST),
     /** A bucket would be full on the node once index entries count, so the feature level does not rise automatically. */
-    UPGRADE_FILLS_BUCKET("upgrade-fills-bucket", MemberFlag.UPGRADE_FILLS_BUCKET);
+    UPGRADE_FILLS_BUCKET("upgrade-fills-bucket", MemberFlag.UPGRADE_FILLS_BUCKET),
+    /** The node cannot exchange packets with a live member of its region. */
+    CUT_LINK("cut-link", MemberFlag.CUT_LINK);
 
     private final String text;
     private final MemberFlag flag;

@@ -321,6 +321,7 @@ public final class Membership {
         gossipMetrics.report(driver.machine(), knownRing);
         peers.store().onTick(nowMillis());
         otherClusters.onTick();
+        onCondition(Condition.CUT_LINK, parts.publisher().current().hasCutLink());
         generations.onTick(nowMillis(), hasPeerOrIsSoleMember(), this::publishMeta);
         ports.viewPorts().timers().schedule(TICK_MILLIS, this::tick);
     }

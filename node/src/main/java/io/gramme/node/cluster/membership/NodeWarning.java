@@ -12,6 +12,7 @@ public enum NodeWarning {
             "config-changed",
             false,
             "gramme config check, then gramme node restart on its machine; SIGHUP suffices for auth.tokens"),
+    CONFIG_INVALID("config-invalid", false, "gramme config check on its machine, before the node restarts"),
     IGNORED_SETTING(
             "ignored-setting",
             false,

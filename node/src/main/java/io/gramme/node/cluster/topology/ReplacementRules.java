@@ -19,7 +19,9 @@ import io.gramme.ring.plan.Plan;
 import io.gramme.ring.plan.PlanCost;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -90,15 +92,32 @@ final class ReplacementRules {
 
     /** Returns the brake that would hold if a member of the observation died now, or {@code null} if none would. */
     static @Nullable Brake brakeIfDead(Observation observation, Observed member) {
-        if (observation.spares().isEmpty()) {
-            return NO_SPARE;
+        return observation.spares().isEmpty()
+                ? NO_SPARE
+                : ifDead(observation, member, 0).brake();
+    }
+
+    /** Returns the rules for each replacement that would be planned if its member died now. */
+    static Map<Edit.Replace, ReplacementRules> casesIfDead(Observation observation) {
+        Map<Edit.Replace, ReplacementRules> cases = new LinkedHashMap<>();
+        for (int turn = 0; turn < observation.spares().size(); turn++) {
+            for (Observed member : observation.members()) {
+                ReplacementRules rules = ifDead(observation, member, turn);
+                if (!member.isDown() && rules.brake() == null) {
+                    cases.put(rules.edit(), rules);
+                }
+            }
         }
+        return cases;
+    }
+
+    private static ReplacementRules ifDead(Observation observation, Observed member, int turn) {
         Observed dead = new Observed(member.member(), Liveness.DEAD, 0, Set.of(), member.level());
         List<Observed> members = observation.members().stream()
                 .map(each -> each.equals(member) ? dead : each)
                 .toList();
         Observation after = new Observation(observation.ring(), members, observation.spares(), List.of());
-        return new ReplacementRules(after, dead, 0, 0).brake();
+        return new ReplacementRules(after, dead, turn, 0);
     }
 
     /** A lost member keeps its state while a plan moves its partitions. */
@@ -156,12 +175,18 @@ final class ReplacementRules {
                 .orElse(lastDelayMillis);
     }
 
-    /** Returns the replacement if it is due, or {@code null}. The spare takes the member's weight, and so its share. */
+    /** Returns the replacement if it is due, or {@code null}. */
     Edit.@Nullable Replace dueEdit() {
-        if (spare == null || outage().stage() != Stage.DUE) {
-            return null;
-        }
-        JoiningNode node = spare.node();
+        return spare == null || outage().stage() != Stage.DUE ? null : edit();
+    }
+
+    String memberName() {
+        return down.member().name();
+    }
+
+    /** The spare takes the member's weight, and so its share. */
+    private Edit.Replace edit() {
+        JoiningNode node = Objects.requireNonNull(spare).node();
         return new Edit.Replace(
                 down.member().index(),
                 new JoiningNode(
@@ -285,6 +310,15 @@ final class ReplacementRules {
         return unsteady.isEmpty()
                 ? null
                 : new Brake(Kind.UNSTEADY_MEMBER, unsteady + " must first be up for " + format(steadyMillis));
+    }
+
+    @Nullable
+    Brake checkDraft(PlanDraft draft, SizeEstimates sizes) {
+        return draft instanceof PlanDraft.Valid valid
+                ? checkPlan(valid.plan(), sizes)
+                : new Brake(
+                        Kind.UNSUITABLE_PLAN,
+                        ((PlanDraft.Invalid) draft).refusal().text());
     }
 
     /** Checks the plan for {@link #dueEdit}, given a fresh poll of the members and the spare. */

@@ -3,6 +3,7 @@ package io.gramme.node.cluster.topology;
 import io.gramme.node.cluster.membership.Presence.Observation;
 import io.gramme.node.cluster.membership.Presence.Observed;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -12,10 +13,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param observation {@code null} before the first check
  * @param outage {@code null} while every member is up
+ * @param forecast the brakes that the plan for each member would meet, by its name
  */
 public record ReplacementStatus(
-        @Nullable Observation observation, @Nullable Outage outage) {
-    public static final ReplacementStatus NONE = new ReplacementStatus(null, null);
+        @Nullable Observation observation, @Nullable Outage outage, Map<String, Brake> forecast) {
+    public static final ReplacementStatus NONE = new ReplacementStatus(null, null, Map.of());
 
     /** The names of the live spares. */
     public List<String> spares() {
@@ -31,9 +33,9 @@ public record ReplacementStatus(
         return observation == null ? List.of() : observation.deadSpares();
     }
 
-    /** The live, active members that no spare would replace if they died now, by name. A spare's space is not checked. */
+    /** The live, active members that no spare would replace if they died now, by name. */
     public SortedMap<String, Brake> unprotectedMembers() {
-        SortedMap<String, Brake> brakes = new TreeMap<>();
+        SortedMap<String, Brake> brakes = new TreeMap<>(forecast);
         if (observation != null) {
             for (Observed each : observation.members()) {
                 Brake brake = each.isDown() ? null : ReplacementRules.brakeIfDead(observation, each);

@@ -30,6 +30,7 @@ public final class Replacer {
     private final Clock clock;
     private final Supplier<Observation> observer;
     private final Predicate<Observation> isProposer;
+    private final SpareForecast forecast;
     private volatile ReplacementStatus status = ReplacementStatus.NONE;
 
     /** The brake that ended the last attempt, while the replacement stays due. */
@@ -68,6 +69,7 @@ public final class Replacer {
         this.clock = clock;
         this.observer = observer;
         this.isProposer = isProposer;
+        this.forecast = new SpareForecast(ports, clock);
     }
 
     ReplacementStatus status() {
@@ -86,7 +88,7 @@ public final class Replacer {
         if (outage != null && needsOperator(outage) && (before == null || !needsOperator(before))) {
             ports.events().reportAlarm(outage.text());
         }
-        status = new ReplacementStatus(observation, outage);
+        status = new ReplacementStatus(observation, outage, forecast.check(observation));
         if (rules != null && edit != null && !attempting && clock.monotonicMillis() >= nextAttemptMillis) {
             nextAttemptMillis =
                     clock.monotonicMillis() + Math.min(MAX_RETRY_MILLIS, rules.delayMillis() / ATTEMPTS_PER_DELAY);

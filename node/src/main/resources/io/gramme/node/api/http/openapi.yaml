@@ -1885,6 +1885,7 @@ paths:
       tags: [health]
       operationId: ready
       summary: "Checks that this node can serve requests: its store is open, it has a ring and the bucket settings, and it is not draining. A restarted member also waits for connections to and from the live members, and a replacement waits for its data. Once ready, a node stays ready when other nodes fail."
+      parameters: [{name: majority, in: query, schema: {type: boolean}, description: "Also requires that the node reaches a majority of its region."}]
       responses: {"200": {description: Ready.}, "503": {description: "Not ready. `status` is `starting` while the store opens and `not ready` afterwards. `waitingFor` gives the reasons, and `codes` identifies each for programs."}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-examples: [{path: /health/ready, status: 200}]
   /health/cluster:
@@ -2301,6 +2302,25 @@ paths:
       x-examples:
         - {path: /v1/admin/events, status: 200, contains: '"sequence"'}
         - {path: "/v1/admin/events?after=x", status: 400, problem: invalid-parameter}
+  /v1/admin/ok-to-stop:
+    parameters: [{$ref: "#/components/parameters/node"}]
+    get:
+      tags: [operations]
+      operationId: okToStop
+      summary: Checks whether a member can stop now without making a request fail that succeeds at present. It takes up to four seconds if a member does not respond.
+      parameters: [{name: member, in: query, schema: {type: string}, description: "The member's name; defaults to the responding node."}]
+      responses: {"200": {description: It can stop.}, "409": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Problem"}}
+      x-examples:
+        - {path: /v1/admin/ok-to-stop, status: 200, contains: '"okToStop":true'}
+        - {path: "/v1/admin/ok-to-stop?member=n99", status: 404, problem: no-such-member}
+  /v1/admin/links:
+    parameters: [{$ref: "#/components/parameters/node"}]
+    get:
+      tags: [operations]
+      operationId: links
+      summary: Pings the other members of this node's region. Lists those that did not respond, and this node's conditions.
+      responses: {"200": {description: "`serving` is false while the node does not count in quorums."}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Problem"}}
+      x-examples: [{path: /v1/admin/links, status: 200, contains: '"unreachable":[]'}]
   /v1/admin/drain:
     parameters: [{$ref: "#/components/parameters/node"}]
     post:

@@ -39,13 +39,16 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** Serves the admin port: health, metrics and this node's view of the cluster. Confined to the control loop. */
 public final class AdminApi {
     private static final String MEMBERS_PATH = "/v1/admin/members";
+    private static final Pattern MAJORITY_PARAMETER = Pattern.compile("(^|&)majority(=true)?($|&)");
 
     private final AdminServices services;
     private final HttpMetrics metrics;
@@ -210,7 +213,11 @@ public final class AdminApi {
     }
 
     private void ready(HttpExchange exchange) {
-        List<UnmetCondition> unmet = services.unmetConditions().get();
+        List<UnmetCondition> unmet = new ArrayList<>(services.unmetConditions().get());
+        String lostMajority = services.views().current().lostMajorityMessage();
+        if (!lostMajority.isEmpty() && needsMajority(exchange)) {
+            unmet.add(new UnmetCondition("majority", "other members: " + lostMajority));
+        }
         ObjectNode json = Json.object().put("status", unmet.isEmpty() ? "ready" : "not ready");
         ArrayNode reasons = json.putArray("waitingFor");
         ArrayNode codes = json.putArray("codes");
@@ -219,6 +226,11 @@ public final class AdminApi {
             codes.add(condition.code());
         }
         exchange.json(unmet.isEmpty() ? 200 : 503, json);
+    }
+
+    /** Other parameters are ignored, because some load balancers add their own. */
+    private static boolean needsMajority(HttpExchange exchange) {
+        return MAJORITY_PARAMETER.matcher(String.valueOf(exchange.query())).find();
     }
 
     private void clusterHealth(HttpExchange exchange) {
