@@ -144,7 +144,7 @@ class RestorePoliciesIT {
     }
 
     @Test
-    void theTokensDoNotComeBeforeThePoliciesThatATargetWithAllKeysLacks() {
+    void addingTheTokensToATargetWithAllKeysOnlyWarnsOfThePoliciesThatItLacks() {
         on(
                 "GET /v1/kv/b",
                 200,
@@ -154,8 +154,8 @@ class RestorePoliciesIT {
         Result result = restore("--all --tokens");
 
         assertThat(result.code()).as("%s", result).isZero();
-        assertThat(changes()).hasSize(4);
-        assertThat(settingsChanges().get(0)).contains("/b ", "'state':'closed'");
+        assertThat(settingsChanges()).containsExactly("POST /v1/admin/backup/tokens {}");
+        assertThat(result.err()).contains("b lacks the saved", "closed", "gone had been dropped");
     }
 
     @Test

@@ -177,8 +177,9 @@ final class Restore {
                     return ExitCodes.OK;
                 }
                 planAll(plan, table);
-                if (notEmpty != null && tokens != null && !settings.hasPolicies()) {
+                if (notEmpty != null && tokens != null) {
                     console.note("the cluster already has the saved keys, so only the tokens are restored");
+                    settings.warnOfMissingPolicies();
                     return command.restoreOnlyTokens(cluster, tokens);
                 }
                 ObjectNode report = confirm(plan);

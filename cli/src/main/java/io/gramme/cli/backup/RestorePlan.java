@@ -56,8 +56,8 @@ final class RestorePlan implements Closeable {
 
     private final Rules rules;
     private final Console console;
-    private final Spill deletes = new Spill();
-    private final Spill puts = new Spill();
+    private final Spill shrinking = new Spill();
+    private final Spill growing = new Spill();
     private final Map<RestoreAction, Long> counts = new EnumMap<>(RestoreAction.class);
     private @Nullable ObjIntConsumer<ArrayNode> sink;
     long expiredKeys;
@@ -129,13 +129,17 @@ final class RestorePlan implements Closeable {
                 first.put("document", true);
             }
             if (sink == null) {
-                (saved.isEmpty() ? deletes : puts).add(Json.bytes(operations));
+                (saved.isEmpty() || bytesOf(saved) < bytesOf(live) ? shrinking : growing).add(Json.bytes(operations));
             } else {
                 sink.accept(operations, row.getOrDefault(SAVED, new byte[0]).length);
             }
             changedKeys++;
             changedStrongKeys += key.strong() ? 1 : 0;
         }
+    }
+
+    private static long bytesOf(List<StoredValue> values) {
+        return values.stream().mapToLong(value -> value.bytes().remaining()).sum();
     }
 
     /** Returns the saved value whose lifetime an interrupted run has shifted to that of a live one, or the live one. */
@@ -208,8 +212,8 @@ final class RestorePlan implements Closeable {
     }
 
     /**
-     * Passes on the changes that are planned, and from now on each further one. Deletes go first, to make room in a
-     * bucket with a quota.
+     * Passes on the changes that are planned, and from now on each further one. Those that shrink a key go first, to make
+     * room in a bucket with a quota.
      *
      * @param elapsedMillis the time since the first run began, by which shifted lifetimes begin later
      */
@@ -222,9 +226,9 @@ final class RestorePlan implements Closeable {
             writer.add(operations, bytes);
         };
         Spill.Reader writePlanned = fields -> write.accept((ArrayNode) Json.read(fields[0]), fields[0].length);
-        deletes.forEach(writePlanned);
+        shrinking.forEach(writePlanned);
         writer.awaitWritten();
-        puts.forEach(writePlanned);
+        growing.forEach(writePlanned);
         sink = write;
     }
 
@@ -239,8 +243,8 @@ final class RestorePlan implements Closeable {
 
     @Override
     public void close() throws IOException {
-        try (deletes) {
-            puts.close();
+        try (shrinking) {
+            growing.close();
         }
     }
 }

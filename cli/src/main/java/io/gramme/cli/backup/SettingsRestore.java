@@ -175,6 +175,14 @@ final class SettingsRestore {
         return !policies.isEmpty() || !drops.isEmpty();
     }
 
+    /** A cluster that has all keys may be in use, and its administrator may have lifted the restrictions. */
+    void warnOfMissingPolicies() {
+        policies.forEach((target, policy) -> console.warn(
+                "the bucket " + target + " lacks the saved " + policy + "; to apply that, use gramme bucket set"));
+        drops.forEach(
+                bucket -> console.warn("the bucket " + bucket + " had been dropped, but is open in this cluster"));
+    }
+
     int count() {
         return changes.size();
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.ClusterStatus;
 import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.CommandFailure;
@@ -48,6 +49,9 @@ final class UpgradeCommand implements Callable<Integer> {
             return ExitCodes.OK;
         }
         if (level.canRise()) {
+            ClusterStatus.of(admin.get(ClusterStatus.ROUTE).json()).problems().stream()
+                    .filter(problem -> problem.reason().equals("upgrade-fills-bucket"))
+                    .forEach(problem -> cli.console().warn(problem.text() + "; " + problem.remedy()));
             confirm(level);
         }
         JsonNode raised = admin.send(new CliRequest("POST", FeatureLevel.ROUTE, Map.of(), new byte[0]))

@@ -207,7 +207,9 @@ final class NodeHttpSource implements HttpAssembly.ComponentSource {
         UsageRoutes usage = new UsageRoutes(node.shards.usage());
         return List.of(
                 new OperatorRoutes(
-                        new OperatorRoutes.Ports(node::engine, node.tasks(), node.control(), worker()), settings),
+                        new OperatorRoutes.Ports(
+                                node::engine, node.tasks(), node.control(), worker(), node.shards.usage()::afterDrops),
+                        settings),
                 new SnapshotRoutes(snapshots),
                 new DrainRoutes(node.shards.drain()),
                 new StopRoutes(views(), peers(), NodeHealth.linkSurvey(node)),

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /** Collects each bucket's usage of a node. Confined to the control loop. */
 final class NodeUsage implements UsageRoutes.Source {
     private static final long UPGRADE_CHECK_MILLIS = 5_000;
+    private static final long DROP_POLL_MILLIS = 1_000;
+    private static final int MAX_STALLED_POLLS = 60;
 
     private final NodeShard.Shared node;
     private final List<NodeShard> shards;
@@ -93,6 +95,24 @@ final class NodeUsage implements UsageRoutes.Source {
         });
     }
 
+    /** Runs a task once the keys of the dropped buckets are removed, or their removal has stalled. */
+    void afterDrops(Runnable task) {
+        afterDrops(task, Long.MAX_VALUE, 0);
+    }
+
+    private void afterDrops(Runnable task, long keysBefore, int stalledPolls) {
+        long keys = buckets().stream()
+                .filter(usage -> policy(usage.name()).isDropped())
+                .mapToLong(usage -> usage.keys() + usage.tombstones())
+                .sum();
+        if (keys == 0 || stalledPolls == MAX_STALLED_POLLS) {
+            task.run();
+        } else {
+            int stalled = keys < keysBefore ? 0 : stalledPolls + 1;
+            node.ports().control().timers().schedule(DROP_POLL_MILLIS, () -> afterDrops(task, keys, stalled));
+        }
+    }
+
     /** Omits the dropped buckets whose records are gone. */
     List<BucketUsage> existingBuckets() {
         return buckets().stream()
@@ -117,19 +137,18 @@ final class NodeUsage implements UsageRoutes.Source {
         return bucket -> unevenFraction(bucket, partitionsByGroup);
     }
 
-    /** Sizes are counted by index group. The median group shows how much evenly spread data a partition holds. */
+    /** Sizes are counted by index group. The emptiest group shows how much evenly spread data a partition holds. */
     private double unevenFraction(byte[] bucket, int[] partitionsByGroup) {
         long[] bytes = IntStream.range(0, IndexGroups.COUNT)
                 .mapToLong(group -> stored.of(group, bucket).bytes())
                 .toArray();
-        double[] perPartition = IntStream.range(0, IndexGroups.COUNT)
+        double even = IntStream.range(0, IndexGroups.COUNT)
                 .filter(group -> partitionsByGroup[group] > 0)
                 .mapToDouble(group -> (double) bytes[group] / partitionsByGroup[group])
-                .sorted()
-                .toArray();
-        double median = perPartition.length == 0 ? 0 : perPartition[(perPartition.length - 1) / 2];
+                .min()
+                .orElse(0);
         double unevenBytes = IntStream.range(0, IndexGroups.COUNT)
-                .mapToDouble(group -> Math.max(0, bytes[group] - median * partitionsByGroup[group]))
+                .mapToDouble(group -> Math.max(0, bytes[group] - even * partitionsByGroup[group]))
                 .sum();
         return unevenBytes / Math.max(1, Arrays.stream(bytes).sum());
     }

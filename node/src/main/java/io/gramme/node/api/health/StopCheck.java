@@ -44,10 +44,10 @@ final class StopCheck {
         @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
         private final BiPredicate<Availability, Integer> test;
 
-        private final String text;
+        private final String description;
 
-        Ability(String text, BiPredicate<Availability, Integer> test) {
-            this.text = text;
+        Ability(String description, BiPredicate<Availability, Integer> test) {
+            this.description = description;
             this.test = test;
         }
     }
@@ -96,7 +96,7 @@ final class StopCheck {
                     .filter(p -> isLost(ability, p, changes) && (!ifAvoidable || ability.test.test(healthy, p)))
                     .count();
             if (count > 0) {
-                failures.add(ability.text + " in " + count + " partitions");
+                failures.add(ability.description + " in " + count + " partitions");
             }
         }
         return failures.isEmpty() ? "" : String.join(" and ", failures) + " would fail";

@@ -110,11 +110,14 @@ final class ExpiryScan {
         KeyRecord record = present.stored().record();
         KeyRecord emptied = record.withEmptiedValues(version -> time.dueMillis(version) <= time.nowMillis());
         int oldBytes = present.entry().payload().length;
-        if (emptied == null) {
+        Storage.Entry entry =
+                records.entryOf(new StoredRecord(present.stored().marker(), emptied == null ? record : emptied));
+        // A record that was emptied below feature level 8 counts towards its quota until it is stored again.
+        if (emptied == null
+                && entry.header().holdsNoValue() == present.entry().header().holdsNoValue()) {
             forecast.add(nextDueMillis(record), oldBytes);
             return 0;
         }
-        Storage.Entry entry = records.entryOf(new StoredRecord(present.stored().marker(), emptied));
         int newBytes = entry.payload().length;
         if (!(records.storage().reserve(Storage.WriteKind.RECLAIM, newBytes) instanceof Storage.Reserved reserved)) {
             forecast.add(time.nowMillis(), oldBytes);

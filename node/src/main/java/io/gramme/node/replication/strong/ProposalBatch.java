@@ -176,7 +176,7 @@ final class ProposalBatch {
         };
     }
 
-    /** The tombstone that merely holds the receipt of a refusal has no time of a last write. */
+    /** The tombstone of a key that never had a value has no time of a last write. */
     private boolean wasWritten() {
         return version != null && version.content().lastModifiedMillis() != 0;
     }
@@ -263,7 +263,8 @@ final class ProposalBatch {
                 leaseMillis = Math.max(command.ttlMillis() + Leases.GRACE_MILLIS, value == null ? 0 : leaseMillis);
                 store(Leases.of(owner, number, nowMillis).expiringAt(nowMillis + leaseMillis), newTimestamp);
             }
-            default -> store(Content.deletion(nowMillis), newTimestamp);
+            // A key that never existed must not pass for a released lock.
+            default -> store(wasWritten() ? Content.deletion(nowMillis) : implicitTombstone(), newTimestamp);
         }
         return number;
     }

@@ -64,10 +64,11 @@ public record Terms(NavigableSet<byte[]> encoded, long expiryMillis) {
         return value.length() <= MAX_VALUE_BYTES && addProduct(JsonFields.read(value, index), newSet(), MAX_TERMS);
     }
 
-    /** The number of terms of a value on its own. Beyond the limit, it is only approximate. */
-    public static int count(IndexSpec index, ValueBytes value) {
+    /** The terms of a value on its own. Beyond the limit, it returns only some. */
+    public static Set<byte[]> ofValue(IndexSpec index, ValueBytes value) {
         Set<byte[]> terms = newSet();
-        return addProduct(JsonFields.read(value, index), terms, MAX_TERMS) ? terms.size() : MAX_TERMS + 1;
+        addProduct(JsonFields.read(value, index), terms, MAX_TERMS);
+        return terms;
     }
 
     public static Terms of(IndexSpec index, KeyRecord record) {

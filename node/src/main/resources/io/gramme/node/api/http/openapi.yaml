@@ -2310,6 +2310,7 @@ paths:
       summary: Checks whether a member can stop now without making a request fail that succeeds at present. It takes up to four seconds if a member does not respond.
       parameters: [{name: member, in: query, schema: {type: string}, description: "The member's name; defaults to the responding node."}]
       responses: {"200": {description: It can stop.}, "409": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "503": {$ref: "#/components/responses/Problem"}}
+      x-elsewhere: {statuses: ["409"], test: OkToStopSimTest}
       x-examples:
         - {path: /v1/admin/ok-to-stop, status: 200, contains: '"okToStop":true'}
         - {path: "/v1/admin/ok-to-stop?member=n99", status: 404, problem: no-such-member}

@@ -125,7 +125,8 @@ class HealthProblemTrackerTest {
         List<HealthReason> reasons = ClusterHealth.of(view(withAllProblems, DEAD), ring, inputs("n9"))
                 .reasons();
         // Two conditions are deliberate, one is that of a node outside the ring, two need strong keys, and two warn.
-        assertThat(reasons).hasSize(Condition.values().length - 7 + PeerProblem.values().length + 2);
+        // The node's own problems with the link replace cut-link.
+        assertThat(reasons).hasSize(Condition.values().length - 8 + PeerProblem.values().length + 2);
         assertThat(reasons).allSatisfy(reason -> {
             assertThat(reason.text()).startsWith(reason.member() + " ");
             assertThat(reason.remedy()).isNotBlank();

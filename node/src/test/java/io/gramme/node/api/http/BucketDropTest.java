@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Closing and dropping buckets on whole nodes, for every kind of key. */
 @Tag("full")
@@ -46,15 +48,18 @@ class BucketDropTest {
         assertThat(tenants.client(node).expect(200, "GET " + OTHER).text()).isEqualTo("kept");
     }
 
-    @Test
-    void aCompactionErasesDroppedValuesFromSegmentsThatAreAlmostEntirelyLive() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCompactionErasesDroppedValuesFromSegmentsThatAreAlmostEntirelyLive(boolean afterRestart) throws IOException {
         TenantFixture tenants = new TenantFixture("eu:1", Map.of("storage.compression", "false"));
         tenants.client(0).expect(204, "PUT " + Kind.PLAIN.path(0) + " a-secret");
         tenants.client(0).expect(204, "PUT " + OTHER + " " + "x".repeat(100_000));
         tenants.drop(0, Kind.PLAIN);
-        tenants.awaitRemoved(0);
-        tenants.cluster.nodes().stop(0);
-        tenants.cluster.startNodes(0);
+        if (afterRestart) {
+            tenants.awaitRemoved(0);
+            tenants.cluster.nodes().stop(0);
+            tenants.cluster.startNodes(0);
+        }
 
         tenants.cluster.admin(0).send("POST", "/v1/admin/compact", "");
         tenants.cluster.run(Duration.ofSeconds(10));

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Quotas on whole nodes, for every kind of key. */
@@ -286,17 +287,18 @@ class BucketQuotaTest {
         client.expect(404, "GET /v1/kv/plain/k");
     }
 
-    @Test
-    void aJumpOfAllClocksPurgesNothingFromAFullBucket() {
+    @ParameterizedTest
+    @EnumSource(names = {"PLAIN", "DOCUMENTS"})
+    void aJumpOfAllClocksPurgesNothingFromAFullBucket(Kind kind) {
         TenantFixture tenants = withQuotas("eu:3");
-        tenants.set(0, "plain", "{'ttl':'1h'}");
-        int keys = tenants.fill(0, Kind.PLAIN, 0);
+        tenants.set(0, kind.bucket(), "{'ttl':'1h'}");
+        int keys = tenants.fill(0, kind, 0);
 
         IntStream.range(0, 3).forEach(node -> tenants.cluster.nodes().stepClock(node, Duration.ofHours(2)));
         tenants.cluster.run(Duration.ofMinutes(3));
 
-        tenants.client(0).expect(404, "GET " + Kind.PLAIN.path(0));
-        assertThat(tenants.usage(0, "plain").path("keys").asInt()).isEqualTo(keys);
+        tenants.client(0).expect(404, "GET " + kind.path(0));
+        assertThat(tenants.usage(0, kind.bucket()).path("keys").asInt()).isEqualTo(keys);
     }
 
     @Test

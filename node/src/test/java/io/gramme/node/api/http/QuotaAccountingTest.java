@@ -265,7 +265,19 @@ class QuotaAccountingTest {
         set("{'quota':1}");
 
         assertOverQuota(client().send("PUT /v1/kv/b/k " + DocumentClient.json("{'a':[1,2,3]}")));
-        client().expect(204, "PUT /v1/kv/b/k " + DocumentClient.json("{'a':'fghij'}"));
+        client().expect(204, "PUT /v1/kv/b/k " + DocumentClient.json("{'a':'f'    }"));
+        assertOverQuota(client().send("PUT /v1/kv/b/k " + DocumentClient.json("{'a':'fghij'}")));
+    }
+
+    @Test
+    void aFullBucketGrantsNoLockWhoseNameWasOnlyDeleted() {
+        cluster = SimHttpCluster.start(1).withStrongKeys();
+        client().expect(204, "PUT /v1/kv/b/k v");
+        set("{'quota':1}");
+
+        client().send("DELETE /v1/strong/b/new");
+
+        assertOverQuota(client().send("POST /v1/locks/b/new"));
     }
 
     @Test
@@ -337,6 +349,23 @@ class QuotaAccountingTest {
                 .isEmpty();
         assertThat(used()).isGreaterThan(0.99);
         client().expect(204, "PUT /v1/kv/b/after v");
+    }
+
+    @Test
+    void valuesThatWereEmptiedBeforeTheUpgradeStopCounting() {
+        cluster = SimHttpCluster.startAt(FeatureLevel.SUPPORTED.atMost(7), 1, Map.of());
+        set("{'ttl':'1m'}");
+        putArrays(80);
+        cluster.run(Duration.ofMinutes(15));
+        assertThat(usage().path("bytes").asLong()).isLessThan(80L * ARRAY.length());
+        set("{'quota':" + usage().path("bytes").asLong() * 3 / 2 + "}");
+        cluster.nodes().stop(0);
+        cluster.nodes().setMaxLevel(0, FeatureLevel.SUPPORTED);
+        cluster.startNodes(0);
+
+        cluster.run(Duration.ofMinutes(15));
+
+        assertThat(used()).isZero();
     }
 
     private int level() {

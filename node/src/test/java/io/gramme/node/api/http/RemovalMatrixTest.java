@@ -86,6 +86,21 @@ class RemovalMatrixTest {
         check(new Cell(Removal.MOVE_AWAY, Kind.PLAIN, false, false, false, false), BUCKET_BYTES);
     }
 
+    @Test
+    void theDropOfAnIndexDoesNotFillADiskWhoseRunsASnapshotKeeps() {
+        SmallVolume volume = new SmallVolume(Kind.PLAIN, true, false);
+        volume.fill(0.6, 34 << 20, false);
+        volume.client().send("PUT /v1/indexes/other/empty {\"fields\":[\"/a\"]}");
+        volume.run(Duration.ofSeconds(15));
+        volume.takeSnapshot();
+
+        volume.client().expect(200, "DELETE /v1/indexes/other/empty");
+        volume.run(Duration.ofSeconds(60));
+
+        assertThat(volume.peakBytes()).isLessThan(SmallVolume.CAPACITY_BYTES * 85 / 100);
+        volume.client().expect(204, "PUT /v1/kv/other/new value");
+    }
+
     /** Release 0.7.0 kept no room for merges, and another program can take it. */
     @Test
     void aDiskWithoutRoomToMergeACollectionAcceptsPutsAndDeletesUntilItIsFull() {

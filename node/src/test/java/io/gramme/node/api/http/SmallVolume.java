@@ -203,6 +203,11 @@ final class SmallVolume {
                         node.id(), node.name(), node.zone(), weight * node.weight(), node.addresses(), node.region())));
     }
 
+    void takeSnapshot() {
+        new SimHttpClient(regions.http.admin(0)).expect(202, "POST /v1/admin/snapshot {\"name\":\"kept\"}");
+        regions.run(Duration.ofSeconds(10));
+    }
+
     void killAndRestart() {
         regions.nodes.kill(0);
         regions.http.startNodes(0);

@@ -43,8 +43,14 @@ public final class OperatorRoutes implements AdminRoutes {
      * The routes' dependencies.
      *
      * @param engine supplies {@code null} until the store is open
+     * @param afterDrops runs a task once the keys of dropped buckets are removed, so that a compaction erases their values
      */
-    public record Ports(Supplier<@Nullable Engine> engine, Tasks tasks, SerialExecutor control, Worker worker) {}
+    public record Ports(
+            Supplier<@Nullable Engine> engine,
+            Tasks tasks,
+            SerialExecutor control,
+            Worker worker,
+            Consumer<Runnable> afterDrops) {}
 
     /**
      * Access to the process's configuration and logging.
@@ -108,12 +114,13 @@ public final class OperatorRoutes implements AdminRoutes {
         }
         Task task = beginTask("compact", "");
         if (task != null) {
-            engine.compactThoroughly((segments, bytes) -> {
-                String obstacle = engine.packingObstacle();
-                String detail = "the log has " + segments + " sealed segments of " + bytes + " bytes"
-                        + (obstacle == null ? "" : "; segments are not being packed, because " + obstacle);
-                ports.control().execute(() -> task.markDone(detail));
-            });
+            ports.afterDrops()
+                    .accept(() -> engine.compactThoroughly((segments, bytes) -> {
+                        String obstacle = engine.packingObstacle();
+                        String detail = "the log has " + segments + " sealed segments of " + bytes + " bytes"
+                                + (obstacle == null ? "" : "; segments are not being packed, because " + obstacle);
+                        ports.control().execute(() -> task.markDone(detail));
+                    }));
         }
         TaskRoutes.respondAccepted(exchange, task);
     }

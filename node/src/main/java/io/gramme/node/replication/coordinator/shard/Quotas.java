@@ -11,6 +11,7 @@ import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Ring;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -46,7 +47,7 @@ public final class Quotas {
 
     /**
      * Whether the quota refuses a change other than a delete. A full bucket accepts one only if it replaces values that are
-     * at least as large as those that it leaves, and have at least as many index entries.
+     * at least as large as those that it leaves, and whose index entries are at least as many and as large.
      */
     public boolean refuses(byte[] bucket, Supplier<List<Content>> replaced, Supplier<List<Content>> left) {
         if (!hasUsed(bucket, 1)) {
@@ -56,7 +57,7 @@ public final class Quotas {
         List<Content> after = left.get();
         return sizeOf(before) == 0
                 || sizeOf(after) > sizeOf(before)
-                || (countsIndexes() && countTerms(bucket, after) > countTerms(bucket, before));
+                || (countsIndexes() && hasMoreTerms(termLengths(bucket, after), termLengths(bucket, before)));
     }
 
     /** Like {@link #refuses} for increments in a document, which may lengthen its numbers but add no field. */
@@ -153,10 +154,15 @@ public final class Quotas {
         return size.bytes() - Math.min(size.bookkeepingBytes(), size.bytes() / 2) + size.indexBytes();
     }
 
-    private long countTerms(byte[] bucket, List<Content> versions) {
+    private IntSummaryStatistics termLengths(byte[] bucket, List<Content> versions) {
         return indexes.apply(bucket).stream()
-                .flatMapToInt(index -> versions.stream().mapToInt(content -> Terms.count(index, content.value())))
-                .sum();
+                .flatMap(index -> versions.stream().flatMap(content -> Terms.ofValue(index, content.value()).stream()))
+                .mapToInt(term -> term.length)
+                .summaryStatistics();
+    }
+
+    private static boolean hasMoreTerms(IntSummaryStatistics after, IntSummaryStatistics before) {
+        return after.getCount() > before.getCount() || after.getSum() > before.getSum();
     }
 
     private static long lengthWithoutNumbers(List<Content> documents) {

@@ -1,5 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
+import io.gramme.node.base.runtime.Files;
 import io.gramme.node.store.storage.IndexDamage;
 import io.gramme.node.store.storage.RunBuild;
 import io.gramme.node.store.storage.log.DiskSpaceState;
@@ -330,12 +331,25 @@ final class GroupMaintenance {
     /** Runs on the background executor. A merge without room lets the others go first. */
     private void startMerge(RunBuild merge, long entries) {
         ActiveBuild active = new ActiveBuild(context.nowNanos(), null, entries);
-        if (context.indexSpace().tryReserve(merge, context.roomToRewrite(context.space()))) {
+        if (!fillsDisk(merge) && context.indexSpace().tryReserve(merge, context.roomToRewrite(context.space()))) {
             step(merge, active, 0);
         } else {
             endMerge(merge, active);
             context.runAfterDelay(() -> context.runOnLoop(group.number, () -> retry(merge, active)));
         }
+    }
+
+    /**
+     * A merge does not free the inputs that a snapshot links to, so it must not take the space that clients need. The end
+     * of an index's drop can wait longer than other merges, and leaves the space above the watermark a second time.
+     */
+    private boolean fillsDisk(RunBuild merge) {
+        long keptBytes = Math.min(
+                merge.maxBytes(), Snapshot.linkedRunBytes(context.ports().files(), group.number, merge.inputs()));
+        Files.Space space = context.space();
+        long neededBytes =
+                context.requiredBytes(space) * (merge.droppedIndexes().isEmpty() ? 1 : 2);
+        return keptBytes > 0 && space.totalBytes() > 0 && keptBytes > context.roomToRewrite(space) - neededBytes;
     }
 
     /** Stops merging. The runs remain unchanged until the next start rebuilds the group. */

@@ -22,7 +22,7 @@ final class IndexSpace {
 
     /**
      * Reserves a merge's space until {@link #release}. A merge may take all the room that is left, because it returns
-     * at least as much. Concurrent merges are limited, so that they do not fill a disk for the sake of speed.
+     * at least as much unless a snapshot keeps its inputs. Concurrent merges are limited, so that they do not fill a disk for the sake of speed.
      *
      * @param roomBytes the free space that is not reserved yet
      */

@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -120,6 +122,24 @@ final class Snapshot {
             return paths;
         }
         return paths;
+    }
+
+    /** The bytes of a group's runs that their deletion would not free, because a snapshot links to them. */
+    static long linkedRunBytes(Files files, int group, List<String> runs) {
+        Map<String, Long> bytesByFile = new HashMap<>();
+        try {
+            for (String snapshot : files.list(DIRECTORY)) {
+                String directory = DIRECTORY + "/" + snapshot + "/" + IndexGroups.directory(group);
+                for (String name : files.list(directory)) {
+                    if (runs.stream().anyMatch(run -> name.startsWith(run + "."))) {
+                        bytesByFile.put(name, files.size(directory + "/" + name));
+                    }
+                }
+            }
+        } catch (IOException e) {
+            // A snapshot that is being deleted no longer counts.
+        }
+        return bytesByFile.values().stream().mapToLong(Long::longValue).sum();
     }
 
     private void addRuns(GroupState group) throws IOException {
