@@ -1,6 +1,7 @@
 package io.gramme.gossip;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -61,6 +62,6 @@ final class Beacons {
     Set<NodeId> heard(long now) {
         long cutoffMillis = now - (long) RETENTION_PROBE_INTERVALS * local.config.probeIntervalMillis();
         heardMillis.values().removeIf(millis -> millis < cutoffMillis);
-        return Set.copyOf(heardMillis.keySet());
+        return new HashSet<>(heardMillis.keySet());
     }
 }

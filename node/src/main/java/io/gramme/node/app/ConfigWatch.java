@@ -12,8 +12,8 @@ import io.gramme.node.cluster.membership.NodeWarning;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -89,7 +89,8 @@ final class ConfigWatch {
         if (self != null) {
             keys.removeAll(List.of(ZONE, WEIGHT));
         }
-        if (!Set.copyOf(tokensInUse).equals(Set.copyOf(loaded.config().auth().tokens()))) {
+        if (!new HashSet<>(tokensInUse)
+                .equals(new HashSet<>(loaded.config().auth().tokens()))) {
             keys.add("auth.tokens");
         }
         return keys.isEmpty()

@@ -110,35 +110,13 @@ final class HealthReasons {
             } else if (regions.isInUnreachableRegion(member)) {
                 continue;
             }
-            PeerView peer = view.peer(member.index());
             HealthReason absence = absent.computeIfAbsent(
                             member.region(), id -> new AbsentMembers(view, ring.seenFromRegion(id)))
                     .reason(member);
-            if (absence != null && refusing.isHeard(member)) {
-                add(
-                        reasons,
-                        member.name(),
-                        absence.reason(),
-                        "is running, because its packets arrive, but it does not respond to " + selfName,
-                        remedy(PeerProblem.OUTBOUND_BLOCKED, member, selfName)
-                                + "; or gramme node restart on its machine if it hangs");
-            } else if (absence != null) {
-                reasons.add(absence);
+            if (absence != null) {
+                reasons.add(refusing.isHeard(member) ? heardReason(member, absence, selfName) : absence);
             }
-            // A node with a cut link of its own names the other end below, which is more precise.
-            peer.conditions().stream()
-                    .filter(condition -> condition != Condition.CUT_LINK
-                            || !(view.hasCutLink() || member.index() == view.selfIndex()))
-                    .forEach(condition -> addCondition(reasons, member.name(), condition));
-            addPausedMove(reasons, ring, member, peer);
-            for (PeerProblem problem : peer.problems()) {
-                add(
-                        reasons,
-                        member.name(),
-                        problem.text(),
-                        problem.description(selfName),
-                        remedy(problem, member, selfName));
-            }
+            addReports(reasons, view, ring, member);
         }
         reasons.addAll(new StrongHealth(view, ring).reasons());
         for (String name : inputs.unjoinedWithKeys()) {
@@ -150,6 +128,35 @@ final class HealthReasons {
                     "gramme plan join " + name + ", then gramme plan commit");
         }
         return reasons;
+    }
+
+    private static HealthReason heardReason(Member member, HealthReason absence, String selfName) {
+        return new HealthReason(
+                member.name(),
+                absence.reason(),
+                member.name() + " is running, because its packets arrive, but it does not respond to " + selfName,
+                remedy(PeerProblem.OUTBOUND_BLOCKED, member, selfName)
+                        + "; or gramme node restart on its machine if it hangs");
+    }
+
+    /** Adds what a member reports about itself, and what this node has detected on the link to it. */
+    private static void addReports(List<HealthReason> reasons, ClusterView view, Ring ring, Member member) {
+        String selfName = view.selfName();
+        PeerView peer = view.peer(member.index());
+        // A node with a cut link of its own names the other end below, which is more precise.
+        peer.conditions().stream()
+                .filter(condition ->
+                        condition != Condition.CUT_LINK || !(view.hasCutLink() || member.index() == view.selfIndex()))
+                .forEach(condition -> addCondition(reasons, member.name(), condition));
+        addPausedMove(reasons, ring, member, peer);
+        for (PeerProblem problem : peer.problems()) {
+            add(
+                    reasons,
+                    member.name(),
+                    problem.text(),
+                    problem.description(selfName),
+                    remedy(problem, member, selfName));
+        }
     }
 
     private static void addCondition(List<HealthReason> reasons, String member, Condition condition) {

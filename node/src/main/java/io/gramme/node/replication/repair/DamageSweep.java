@@ -56,7 +56,7 @@ final class DamageSweep {
 
     private void startIfIdle() {
         if (storage != null && segments.isEmpty() && !waiting.isEmpty()) {
-            segments = Set.copyOf(waiting);
+            segments = new TreeSet<>(waiting);
             waiting.clear();
             step(0, null);
         }
