@@ -196,8 +196,10 @@ class DiagnosisIT {
         succeed("plan commit --allow-fewer");
         awaitDoctor(out -> out.contains("health") && !out.contains("reports:"));
 
-        append("n2", "repair: {throtle: 1MiB/s}");
-        awaitDoctor(out -> out.contains("it would not start again"));
+        append("n2", "tls: {cert: missing.crt, key: missing.key}");
+        awaitDoctor(out -> out.contains("it would not start again") && out.contains("missing.crt"));
+        edit("n2", "tls: {cert: missing.crt, key: missing.key}", "repair: {throtle: 1MiB/s}");
+        awaitDoctor(out -> out.contains("it would not start again") && out.contains("throtle"));
     }
 
     @Test
@@ -212,6 +214,10 @@ class DiagnosisIT {
         assertThat(oneDown.get("this-machine/n2/config.txt")).contains("repair.throtle");
 
         succeed("local down");
-        assertThat(bundle("all.zip").get("this-machine/n1/config.txt")).contains("maxValue: 2MiB");
+        Files.writeString(dir.resolve("own.log"), "a line of log.file\n");
+        append("n1", "log: {file: '" + dir.resolve("own.log") + "'}");
+        Map<String, String> allDown = bundle("all.zip");
+        assertThat(allDown.get("this-machine/n1/config.txt")).contains("maxValue: 2MiB");
+        assertThat(allDown.get("this-machine/n1/log.txt")).contains("a line of log.file", "n1 is ready");
     }
 }

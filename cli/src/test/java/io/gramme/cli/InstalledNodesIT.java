@@ -87,6 +87,11 @@ class InstalledNodesIT {
         Files.writeString(node(2).resolve("secret"), "34".repeat(32));
         runOk(1, "cluster wait --for balanced");
         assertThat(runOn(2, "node restart").err()).contains("if n2 stopped now", "--force");
+        Path secondFile = node(2).resolve("gramme.yaml");
+        String settings = Files.readString(secondFile);
+        Files.writeString(secondFile, settings.replace(":" + (nodes.basePort() + 1), ":" + (nodes.basePort() + 5)));
+        assertThat(runOn(2, "node restart").err()).contains("if n2 stopped now");
+        Files.writeString(secondFile, settings);
         Result refused = runOn(2, "node restart --force");
         assertThat(refused.code()).isEqualTo(ExitCodes.UNHEALTHY);
         assertThat(refused.err()).contains("no cluster.secret in common").contains("restart no other node");
@@ -104,9 +109,15 @@ class InstalledNodesIT {
     void restartKeepsANodeRunningThatWouldNotStartAgain() throws IOException {
         runOk(1, "node start");
         String pid = Files.readString(node(1).resolve("pid"));
-        Files.writeString(node(1).resolve("gramme.yaml"), "repair: {throtle: 1MiB/s}\n", StandardOpenOption.APPEND);
+        Path file = node(1).resolve("gramme.yaml");
+        String valid = Files.readString(file);
+        Files.writeString(file, "repair: {throtle: 1MiB/s}\n", StandardOpenOption.APPEND);
 
         assertThat(runOn(1, "node restart").err()).contains("n1 keeps running", "throtle");
+
+        Files.writeString(file, valid.replace("127.0.0.1:", "192.0.2.1:").replace("0.0.0.0:", "192.0.2.1:"));
+        assertThat(runOn(1, "node restart").err()).contains("n1 keeps running", "not an address of this machine");
+        Files.writeString(file, valid);
 
         assertThat(node(1).resolve("pid")).hasContent(pid);
         assertThat(runOk(1, "node ok-to-stop").err()).contains("n1 can stop now");

@@ -4,6 +4,7 @@ import io.gramme.cli.api.LocalClusterFile;
 import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.local.ManagedNodeDirectory;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -11,8 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +26,8 @@ final class LocalFiles {
 
     /** A library's debug lines may contain traffic. Matches the level in both log formats. */
     private static final Pattern DEBUG_LINE = Pattern.compile("^\\S+ +(DEBUG|TRACE) |\"level\":\"(DEBUG|TRACE)\"");
+
+    private static final Pattern LOG_FILE_SETTING = Pattern.compile("(?m)^log:\\R(?:  .*\\R)*?  file: \"([^\"]+)\"");
 
     private LocalFiles() {}
 
@@ -64,23 +69,27 @@ final class LocalFiles {
             missing.add("config.txt (" + failure.getMessage() + ")");
         }
         try {
-            files.put(
-                    "log.txt",
-                    withoutDebugLines(
-                            Files.exists(node.logFile())
-                                    ? tail(node.logFile())
-                                    : run(
-                                            node,
-                                            "journalctl",
-                                            "--unit=gramme",
-                                            "--lines=5000",
-                                            "--output=cat",
-                                            "--no-pager")));
+            files.put("log.txt", withoutDebugLines(log(node, files.getOrDefault("config.txt", new byte[0]))));
         } catch (IOException failure) {
             missing.add("log.txt (" + failure.getMessage() + ")");
         }
         return new DebugBundle.Part(
                 "this-machine/" + node.directory().getFileName(), files, String.join(", ", missing));
+    }
+
+    private static byte[] log(ManagedNodeDirectory node, byte[] settings) throws IOException {
+        Matcher logFile = LOG_FILE_SETTING.matcher(new String(settings, StandardCharsets.UTF_8));
+        Path configured = logFile.find() ? node.directory().resolve(logFile.group(1)) : node.logFile();
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        // A node with log.file still reports a failed start on its standard error.
+        for (Path file : new LinkedHashSet<>(List.of(configured, node.logFile()))) {
+            if (Files.exists(file)) {
+                log.write(tail(file));
+            }
+        }
+        return log.size() > 0
+                ? log.toByteArray()
+                : run(node, "journalctl", "--unit=gramme", "--lines=5000", "--output=cat", "--no-pager");
     }
 
     /** Returns all output of a command, including its errors. */

@@ -131,7 +131,8 @@ public record ManagedNodeDirectory(Path directory, String logName) {
                 .redirectErrorStream(true)
                 .start();
         String output = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (check.onExit().join().exitValue() != 0) {
+        // The check only warns of what depends on the machine and the user, but these are the node's own.
+        if (check.onExit().join().exitValue() != 0 || output.contains("the node will not start")) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
                     name + " keeps running, because it would not start again: " + output.strip(),

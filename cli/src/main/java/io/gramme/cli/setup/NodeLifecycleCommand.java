@@ -122,14 +122,26 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
                 || (address.getHost() != null && ThisMachine.isLocalHost(address.getHost()));
     }
 
-    /** A node that cannot answer is hung, or no longer matches its files. Either is a reason to restart it. */
+    /** A node that nobody can answer for is hung, or no longer matches its files. Either is a reason to restart it. */
     private String refusal(InstalledNode node) {
+        try {
+            return askCluster(node);
+        } catch (CommandFailure failure) {
+            cli.console().warn("cannot check whether " + node.name() + " may stop: " + failure.getMessage());
+            return "";
+        }
+    }
+
+    private String askCluster(InstalledNode node) {
         try {
             NodeHttp http = new NodeHttp(CHECK_TIMEOUT, node.credentials());
             return StopPermission.refusal(new AdminClient(http, node.adminUri(), List.of(node.adminUri())), null);
         } catch (CommandFailure failure) {
-            cli.console().warn("cannot check whether " + node.name() + " may stop: " + failure.getMessage());
-            return "";
+            if (failure.exitCode() == ExitCodes.TIMEOUT) {
+                throw failure;
+            }
+            // The edit that needs the restart may have changed the admin address or the credentials.
+            return StopPermission.refusal(AdminClient.of(cli, cli.pollingHttp(CHECK_TIMEOUT), null), node.name());
         }
     }
 

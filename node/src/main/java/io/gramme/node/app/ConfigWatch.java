@@ -30,13 +30,16 @@ final class ConfigWatch {
 
     private final Loaded started;
     private List<Token> tokensInUse;
+    /** The latest configuration that is known to start. Confined to the reading thread. */
+    private Loaded startable;
 
     ConfigWatch(Loaded started) {
         this.started = started;
+        this.startable = started;
         this.tokensInUse = started.config().auth().tokens();
     }
 
-    /** Reads the configuration periodically, on a thread of its own, because a named pipe would block it. */
+    /** Reads the configuration periodically, on a thread of its own, because a slow disk or name lookup would block it. */
     void start(NodeProcess.Running running, Supplier<ConfigResult> loader) {
         poll(
                 running,
@@ -47,10 +50,26 @@ final class ConfigWatch {
 
     private void poll(NodeProcess.Running running, Supplier<ConfigResult> loader, ThreadExecutor reader) {
         reader.execute(() -> {
-            ConfigResult current = loader.get();
+            ConfigResult current = withStartChecks(loader.get());
             running.node().control().execute(() -> check(running.node(), current));
             running.schedule(POLL_MILLIS, () -> poll(running, loader, reader));
         });
+    }
+
+    /** The checks bind sockets and parse keys, so they are not repeated for settings that have passed them. */
+    private ConfigResult withStartChecks(ConfigResult result) {
+        if (!(result instanceof Loaded loaded)
+                || startable.parsed().changedIn(loaded.parsed()).isEmpty()) {
+            return result;
+        }
+        StartChecks checks = StartChecks.of(loaded.config());
+        List<ConfigError> errors = new ArrayList<>(checks.errors());
+        checks.warnings().forEach(warning -> errors.add(new ConfigError("configuration", "", "", warning)));
+        if (!errors.isEmpty()) {
+            return new Rejected(errors);
+        }
+        startable = loaded;
+        return result;
     }
 
     void onTokensReloaded(List<Token> tokens) {

@@ -28,9 +28,12 @@ import java.nio.file.Path;
 import java.security.Security;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,7 +111,8 @@ public final class Main {
 
     private static int server(List<String> arguments) throws InterruptedException {
         HangupSignal hangup = HangupSignal.install();
-        ConfigResult result = load(arguments);
+        Map<String, String> pipes = new ConcurrentHashMap<>();
+        ConfigResult result = load(arguments, pipes);
         if (result instanceof Rejected rejected) {
             System.err.println(ConfigError.formatAll(rejected.errors()));
             return FAILED;
@@ -125,7 +129,7 @@ public final class Main {
             try {
                 NodeProcess.run(loaded, Optional.of(file).filter(Files::isRegularFile), running -> {
                     hangup.setAction(() -> reload.apply(running));
-                    watch.start(running, reload.configLoader());
+                    watch.start(running, () -> load(arguments, pipes));
                 });
             } finally {
                 Logging.flush();
@@ -167,6 +171,10 @@ public final class Main {
         Loaded loaded = (Loaded) result;
         loaded.warnings().forEach(warning -> System.err.println("warning: " + warning));
         if (subcommand.equals("check")) {
+            if (ConfigArguments.parse(remaining).file().isEmpty() && !Files.exists(Path.of(DEFAULT_FILE))) {
+                System.err.println("warning: no file was checked, because this directory has no " + DEFAULT_FILE
+                        + "; name one with -c, such as ~/.gramme/node/" + DEFAULT_FILE);
+            }
             StartChecks checks = StartChecks.of(loaded.config());
             checks.warnings().forEach(warning -> System.err.println("warning: " + warning));
             if (!checks.errors().isEmpty()) {
@@ -194,6 +202,11 @@ public final class Main {
     }
 
     static ConfigResult load(List<String> arguments) {
+        return load(arguments, new HashMap<>());
+    }
+
+    /** @param pipes the text of the sources that can be read only once, by path; this call adds those that it reads */
+    private static ConfigResult load(List<String> arguments, Map<String, String> pipes) {
         ConfigArguments parsed = ConfigArguments.parse(arguments);
         if (!parsed.errors().isEmpty()) {
             return new Rejected(parsed.errors());
@@ -201,7 +214,10 @@ public final class Main {
         String name = parsed.file().orElse(DEFAULT_FILE);
         Optional<TextFile> file;
         try {
-            file = readConfigFile(name, parsed.file().isPresent());
+            file = pipes.containsKey(name)
+                    ? Optional.of(new TextFile(name, pipes.get(name)))
+                    : readConfigFile(name, parsed.file().isPresent());
+            file.ifPresent(read -> keepIfPipe(name, read.text(), pipes));
         } catch (IOException fault) {
             return new Rejected(
                     List.of(new ConfigError("configuration", name, "command line", FileErrors.describe(name, fault))));
@@ -210,8 +226,15 @@ public final class Main {
                 file,
                 System.getenv(),
                 parsed.flags(),
-                Main::readText,
+                path -> pipes.containsKey(path) ? pipes.get(path) : keepIfPipe(path, readText(path), pipes),
                 Optional.of(Instant.ofEpochMilli(new SystemClock().wallMillis()))));
+    }
+
+    private static String keepIfPipe(String path, String text, Map<String, String> pipes) {
+        if (!Files.isRegularFile(Path.of(path))) {
+            pipes.put(path, text);
+        }
+        return text;
     }
 
     /**

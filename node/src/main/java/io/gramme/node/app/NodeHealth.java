@@ -14,6 +14,7 @@ import io.gramme.node.cluster.topology.ReplacementStatus;
 import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.node.replication.handoff.HintTarget;
 import io.gramme.node.replication.repair.Agreement;
+import io.gramme.node.store.storage.engine.Engine;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -48,7 +49,10 @@ public final class NodeHealth {
     }
 
     public static LinkSurvey linkSurvey(Node node) {
-        return new LinkSurvey(node.views(0), node.transport(0), () -> unmetConditions(node), () -> inputs(node));
+        return new LinkSurvey(node.views(0), node.transport(0), () -> unmetConditions(node), () -> inputs(node), () -> {
+            Engine engine = node.engine();
+            return engine != null && engine.hasUnsavedRecords();
+        });
     }
 
     static HealthInputs inputs(Node node) {

@@ -111,7 +111,10 @@ final class NodeLifecycle {
         });
         parts.hooks()
                 .damageReports()
-                .reportTo(node.shards::onLogDamage, new DiskMonitor(node.publisher(), node.events()));
+                .reportTo(
+                        node.shards.trust()::onLogDamage,
+                        node.shards::sweep,
+                        new DiskMonitor(node.publisher(), node.events()));
     }
 
     private void onRing(KnownRing ring) {

@@ -230,8 +230,7 @@ final class NodeShards {
         all.forEach(shard -> shard.loop().loop().execute(() -> shard.setPaused(paused)));
     }
 
-    void onLogDamage(int segment) {
-        trust.onLogDamage();
+    void sweep(int segment) {
         repair.sweep(segment, trust::setSweeping);
     }
 

@@ -98,6 +98,64 @@ class LostSegmentsSimTest {
         assertFirstNodeHasAllKeys(3);
     }
 
+    @Test
+    void aWriteDoesNotHideThatTheActiveSegmentWasShortened() throws IOException {
+        startAndFill(3, false);
+        cluster.data(0).send("PUT", "/v1/kv/b/early?w=3", value(0));
+
+        disk().truncate(segments().get(segments().size() - 1), 100);
+        cluster.data(0).send("PUT", "/v1/kv/b/late?w=3", value(1));
+        cluster.run(Duration.ofSeconds(10));
+
+        assertFirstNodeHasAllKeys(3);
+        assertThat(cluster.data(0).get("/v1/kv/b/early?r=1").text()).isEqualTo(value(0));
+    }
+
+    @Test
+    void aLoneNodeMayNotStopUntilItHasRoomToCopyADeletedSegment() throws IOException {
+        startAndFill(1, false);
+        disk().delete(segments().get(0));
+        disk().setOtherUsageBytes(disk().space().freeBytes() - (3 << 20));
+        cluster.run(Duration.ofSeconds(10));
+
+        assertThat(cluster.admin(0).get("/v1/admin/ok-to-stop").text()).contains("a stop would lose its records");
+        cluster.admin(0).send("POST", "/v1/admin/compact", "{}");
+        cluster.run(Duration.ofSeconds(10));
+        assertThat(cluster.admin(0).get("/v1/admin/tasks").text()).contains("failed", "a stop would lose its records");
+
+        disk().setOtherUsageBytes(0);
+        cluster.await(
+                "a yes", () -> cluster.admin(0).get("/v1/admin/ok-to-stop").status(), status -> status == 200);
+        cluster.nodes().kill(0);
+        cluster.startNodes(0);
+        assertFirstNodeHasAllKeys(1);
+    }
+
+    @Test
+    void aSoleOwnerKeepsItsIntactStrongKeysAndCanGiveUpTheLostKeys() throws IOException {
+        startAndFill(1, false);
+        cluster.withStrongKeys();
+        assertThat(cluster.data(0).send("PUT", "/v1/strong/b/s", "v").status()).isBetween(200, 204);
+        cluster.nodes().stop(0);
+        disk().delete(segments().get(0));
+
+        cluster.startNodes(0);
+        cluster.run(Duration.ofSeconds(10));
+        assertThat(cluster.data(0).get("/v1/strong/b/s").text()).isEqualTo("v");
+
+        cluster.nodes().stop(0);
+        for (String group : disk().list("index")) {
+            for (String file : disk().list("index/" + group)) {
+                disk().delete("index/" + group + "/" + file);
+            }
+        }
+        cluster.startNodes(0);
+        assertThat(cluster.data(0).send("PUT", "/v1/kv/b/k0", "restored").status())
+                .isEqualTo(204);
+        assertThat(cluster.data(0).get("/v1/kv/b/k" + (KEYS - 1)).status()).isEqualTo(200);
+        cluster.await("health", this::status, status -> status.path("healthy").asBoolean());
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aRunningNodeSavesTheRecordsOfDeletedSegments(boolean packed) throws IOException {

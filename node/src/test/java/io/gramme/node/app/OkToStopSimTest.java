@@ -121,6 +121,33 @@ class OkToStopSimTest {
     }
 
     @Test
+    void aNodeWhoseConnectionsAreBlockedLacksAMajorityAlthoughItsGossipPasses() {
+        start(3);
+        cluster.nodes().cluster().net.passDatagrams();
+        cluster.nodes().isolate(2);
+        for (int request = 0; request < 20; request++) {
+            cluster.data(2).get("/v1/kv/b/k");
+            cluster.run(Duration.ofSeconds(1));
+        }
+
+        assertThat(cluster.admin(2).get("/health/ready?majority=true").status()).isEqualTo(503);
+        assertThat(cluster.admin(0).get("/health/ready?majority=true").status()).isEqualTo(200);
+        assertThat(status(0).at("/singleFailure/risks/0/members").toString()).contains("n1", "n2");
+    }
+
+    @Test
+    void theLastReadableCopyStaysWhileTheOtherOwnersRecover() {
+        start(3);
+        for (int index = 1; index < 3; index++) {
+            Node node = cluster.node(index);
+            node.control().execute(() -> node.shards.trust().setSweeping(true));
+        }
+        cluster.run(Duration.ofSeconds(1));
+
+        assertThat(ask(0, "n1")).contains("8 partitions would have no readable copy", "n2 reports untrusted");
+    }
+
+    @Test
     void aBucketThatAlwaysNeedsEveryOwnerBlocksNoRestart() {
         start(3);
         cluster.data(0).send("PUT", "/v1/buckets/all", "{\"r\":3,\"w\":3,\"pw\":3}");

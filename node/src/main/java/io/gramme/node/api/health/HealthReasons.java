@@ -114,7 +114,7 @@ final class HealthReasons {
                             member.region(), id -> new AbsentMembers(view, ring.seenFromRegion(id)))
                     .reason(member);
             if (absence != null) {
-                reasons.add(refusing.isHeard(member) ? heardReason(member, absence, selfName) : absence);
+                reasons.add(refusing.isHeard(member) ? heardReason(member, absence, view) : absence);
             }
             addReports(reasons, view, ring, member);
         }
@@ -130,13 +130,17 @@ final class HealthReasons {
         return reasons;
     }
 
-    private static HealthReason heardReason(Member member, HealthReason absence, String selfName) {
+    private static HealthReason heardReason(Member member, HealthReason absence, ClusterView view) {
+        String selfName = view.selfName();
+        // If most members seem to hang, the fault is more likely to be on this side.
+        String otherRemedy = view.lostMajorityMessage().isEmpty()
+                ? "; or gramme node restart on its machine if it hangs"
+                : "; check the firewall of " + selfName + " first";
         return new HealthReason(
                 member.name(),
                 absence.reason(),
                 member.name() + " is running, because its packets arrive, but it does not respond to " + selfName,
-                remedy(PeerProblem.OUTBOUND_BLOCKED, member, selfName)
-                        + "; or gramme node restart on its machine if it hangs");
+                remedy(PeerProblem.OUTBOUND_BLOCKED, member, selfName) + otherRemedy);
     }
 
     /** Adds what a member reports about itself, and what this node has detected on the link to it. */
@@ -245,8 +249,8 @@ final class HealthReasons {
     private static String remedy(Condition condition, String name) {
         return switch (condition) {
             case DISK_FULL ->
-                "gramme node compact " + name + " reclaims dead space; gramme node info " + name
-                        + " shows how much; a snapshot keeps deleted data on the disk; or add a node; if df shows"
+                "remove other files and old snapshots from its volume; gramme node compact " + name
+                        + " reclaims dead space; or add a node; if df shows"
                         + " free space, raise storage.highWatermark or set storage.maxHeadroom";
             case SHARD_STUCK -> "gramme debug bundle to save a thread dump, then gramme node restart on its machine";
             case RESTORED -> "gramme cluster events --node " + name + "; it needs a majority of the nodes";

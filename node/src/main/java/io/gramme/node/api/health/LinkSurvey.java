@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * conditions. Gossip would miss a fault that began a few seconds ago. Confined to the control loop.
  */
 public final class LinkSurvey {
+    public static final String UNSAVED_RECORDS =
+            "a deleted segment has not been copied yet, and a stop would lose its records; free up disk space if this lasts";
+
     private static final int PING_TIMEOUT_MILLIS = 2_000;
 
     /** Readiness codes of a node that runs, but does not count in quorums. */
@@ -34,6 +38,7 @@ public final class LinkSurvey {
     private final Transport peers;
     private final Supplier<List<UnmetCondition>> unmetConditions;
     private final Supplier<HealthInputs> inputs;
+    private final BooleanSupplier hasUnsavedRecords;
 
     /** @param unreachable the members of its region that did not respond to its ping, by node index */
     public record Report(boolean isServing, Set<Condition> conditions, Set<Integer> unreachable) {}
@@ -42,8 +47,10 @@ public final class LinkSurvey {
             ClusterViews views,
             Transport peers,
             Supplier<List<UnmetCondition>> unmetConditions,
-            Supplier<HealthInputs> inputs) {
+            Supplier<HealthInputs> inputs,
+            BooleanSupplier hasUnsavedRecords) {
         this.inputs = inputs;
+        this.hasUnsavedRecords = hasUnsavedRecords;
         this.views = views;
         this.peers = peers;
         this.unmetConditions = unmetConditions;
@@ -91,6 +98,9 @@ public final class LinkSurvey {
     public @Nullable String refusal(Ring ring, Member subject, Map<Integer, Report> reports) {
         ClusterView view = views.current();
         List<Member> members = regionOf(ring, subject);
+        if (ring.members().all().size() == 1 && hasUnsavedRecords.getAsBoolean()) {
+            return UNSAVED_RECORDS;
+        }
         Map<Integer, Set<Condition>> conditions = new TreeMap<>();
         Map<Integer, Set<Integer>> cuts = new TreeMap<>();
         for (Member member : members) {
@@ -101,10 +111,12 @@ public final class LinkSurvey {
                 cuts.put(node, report.unreachable);
             } else if (report == null && mayServe(node, subject, reports, members.size())) {
                 return "the effect of stopping " + subject.name() + " is unknown, because " + view.selfName()
-                        + " cannot reach " + member.name() + ", which seems to be running";
+                        + " cannot reach " + member.name()
+                        + ", which may be running; ask a node that reaches it or a majority";
             }
         }
-        String outage = new StopCheck(ring, new MemberLinks(conditions, cuts), List.of(subject)).outage(inputs.get());
+        String outage = new StopCheck(ring, new MemberLinks(conditions, cuts), List.of(subject))
+                .outage(inputs.get(), reports.keySet());
         return outage == null ? null : "if " + subject.name() + " stopped now, " + outage;
     }
 

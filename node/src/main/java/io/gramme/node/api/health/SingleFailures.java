@@ -191,7 +191,12 @@ public final class SingleFailures {
     private boolean keepsQuorums(List<Member> failed, CoordinatorSettings quorums) {
         Set<Integer> nodes = failed.stream().map(Member::index).collect(Collectors.toSet());
         Ring region = ring.seenFromRegion(failed.get(0).region());
-        Availability after = new Availability(region, quorums, links.reachableFrom(view.selfIndex(), nodes));
+        Map<Integer, Set<Condition>> usable = links.reachableFrom(view.selfIndex(), nodes);
+        // If no other member reports a cut, gossip does not tell whom this one cannot reach.
+        usable.entrySet()
+                .removeIf(member -> member.getValue().contains(Condition.CUT_LINK)
+                        && links.cuts().isEmpty());
+        Availability after = new Availability(region, quorums, usable);
         StrongHealth strong = new StrongHealth(view, ring);
         boolean isServing = region.region().isServing();
         return IntStream.range(0, ring.shape().partitions().count())

@@ -5,6 +5,7 @@ import io.gramme.node.replication.coordinator.CoordinatorSettings;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -62,9 +63,13 @@ final class StopCheck {
         this.stopping = stopping.stream().map(Member::index).collect(Collectors.toSet());
     }
 
-    /** Describes the outage that the stop would cause, and why. Returns {@code null} if it causes none. */
+    /**
+     * Describes the outage that the stop would cause, and why. Returns {@code null} if it causes none.
+     *
+     * @param running the members that respond, including those that do not serve yet
+     */
     @Nullable
-    String outage(HealthInputs inputs) {
+    String outage(HealthInputs inputs, Set<Integer> running) {
         // No moment is better than another for the only member of a region, and a filling region has no clients.
         if (ring.localMembers().size() == 1 || !ring.region().isServing()) {
             return null;
@@ -75,7 +80,29 @@ final class StopCheck {
             failures =
                     ofBucket.isEmpty() ? failures : ofBucket + " in buckets with the quorums of " + bucket.getValue();
         }
+        if (failures.isEmpty()) {
+            failures = describeLastCopies(running);
+        }
         return failures.isEmpty() ? null : failures + ", because " + describeCauses();
+    }
+
+    /** Owners that run, but cannot serve reads yet, may need the stopping members to recover. */
+    private String describeLastCopies(Set<Integer> running) {
+        long count = IntStream.range(0, ring.shape().partitions().count())
+                .mapToObj(p -> Arrays.stream(ring.current(p).toArray())
+                        .boxed()
+                        .filter(running::contains)
+                        .toList())
+                .filter(owners -> !stopping.containsAll(owners)
+                        && owners.stream().anyMatch(this::servesReads)
+                        && owners.stream().filter(this::servesReads).allMatch(stopping::contains))
+                .count();
+        return count == 0 ? "" : count + " partitions would have no readable copy";
+    }
+
+    private boolean servesReads(int node) {
+        Set<Condition> conditions = links.conditions().get(node);
+        return conditions != null && !conditions.contains(Condition.UNTRUSTED);
     }
 
     /** Whether requests with these quorums would begin to fail. */
@@ -142,7 +169,7 @@ final class StopCheck {
         for (Member member : others) {
             Set<Condition> conditions = links.conditions().get(member.index());
             if (conditions == null) {
-                causes.add(member.name() + " is down, stalled or still starting");
+                causes.add(member.name() + " is down, cut off, stalled or still starting");
                 continue;
             }
             conditions.stream()

@@ -196,6 +196,16 @@ public final class ClusterView {
                         .anyMatch(member -> peer(member.index()).isCutOff());
     }
 
+    /** Whether cut links leave this node without a majority of its region, although gossip may still pass. */
+    public boolean isCutOffFromMajority() {
+        List<Member> members = ring == null ? List.of() : ring.localMembers();
+        long reached = members.stream()
+                .map(member -> peer(member.index()))
+                .filter(peer -> peer.liveness().isAliveOrSuspect() && !peer.isCutOff())
+                .count();
+        return hasCutLink() && 2 * reached <= members.size();
+    }
+
     /** Returns a node's name for messages, or its index if the ring does not list it. */
     public String name(int nodeIndex) {
         Member member = ring == null ? null : ring.member(nodeIndex);

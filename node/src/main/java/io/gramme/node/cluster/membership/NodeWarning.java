@@ -5,14 +5,14 @@ import java.time.Duration;
 /** An alarm that needs an operator, so the node's status repeats it until it is resolved or expires. */
 public enum NodeWarning {
     RING_CONFLICT("ring-conflict", false, "compare gramme cluster ring on all nodes, then run gramme cluster recover"),
-    RELOAD_FAILED("reload-failed", false, "gramme config check on its machine, then send SIGHUP again"),
+    RELOAD_FAILED("reload-failed", false, "gramme config check -c FILE on its machine, then send SIGHUP again"),
     LOG_FILE("log-file", false, "make log.file writable, then send SIGHUP again"),
     WRONG_REGION("wrong-region", false, "correct node.region, then gramme node restart on its machine"),
     CONFIG_CHANGED(
             "config-changed",
             false,
-            "gramme config check, then gramme node restart on its machine; SIGHUP suffices for auth.tokens"),
-    CONFIG_INVALID("config-invalid", false, "gramme config check on its machine, before the node restarts"),
+            "gramme config check -c FILE, then gramme node restart on its machine; SIGHUP suffices for auth.tokens"),
+    CONFIG_INVALID("config-invalid", false, "gramme config check -c FILE on its machine, before the node restarts"),
     IGNORED_SETTING(
             "ignored-setting",
             false,

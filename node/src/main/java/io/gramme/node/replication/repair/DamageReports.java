@@ -8,6 +8,9 @@ import io.gramme.node.store.storage.engine.RecoveryProgress;
 import io.gramme.node.store.storage.log.DiskSpaceState;
 import io.gramme.node.store.storage.log.LogDamage;
 import io.gramme.node.store.storage.log.SegmentFile;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -24,8 +27,9 @@ public final class DamageReports implements EngineEvents {
     private final StorageMetrics metrics;
     private final Consumer<RecoveryProgress> onRecovery;
     private final Set<Integer> damagedGroups = new TreeSet<>();
-    private final Set<Integer> damagedSegments = new TreeSet<>();
-    private @Nullable IntConsumer onLogDamage;
+    private final List<Runnable> earlyReports = new ArrayList<>();
+    private Runnable onKeysUnknown = () -> {};
+    private IntConsumer sweep = segment -> {};
     private @Nullable DiskMonitor monitor;
     private @Nullable DiskSpaceState diskSpace;
     private @Nullable IndexDamage rebuildCause;
@@ -40,13 +44,16 @@ public final class DamageReports implements EngineEvents {
     /**
      * Sets the listeners on the control loop and replays the reports received so far.
      *
-     * @param logDamage receives the segment of each lost range of the log
+     * @param keysUnknown called when a range of the log is lost whose keys the index may not list
+     * @param segmentSweep receives each segment that has unreadable records
      */
-    public void reportTo(IntConsumer logDamage, DiskMonitor diskMonitor) {
+    public void reportTo(Runnable keysUnknown, IntConsumer segmentSweep, DiskMonitor diskMonitor) {
         control.execute(() -> {
-            onLogDamage = logDamage;
+            onKeysUnknown = keysUnknown;
+            sweep = segmentSweep;
             monitor = diskMonitor;
-            damagedSegments.forEach(logDamage::accept);
+            earlyReports.forEach(Runnable::run);
+            earlyReports.clear();
             damagedGroups.forEach(diskMonitor::onIndexDamage);
             if (rebuildCause != null) {
                 diskMonitor.onIndexRebuild(rebuildCause);
@@ -82,12 +89,28 @@ public final class DamageReports implements EngineEvents {
                     damage.toOffset(),
                     damage.reason());
             metrics.unreadable();
-            if (onLogDamage == null) {
-                damagedSegments.add(damage.segment());
-            } else {
-                onLogDamage.accept(damage.segment());
-            }
+            whenAssembled(() -> {
+                onKeysUnknown.run();
+                sweep.accept(damage.segment());
+            });
         });
+    }
+
+    @Override
+    public void onSegmentLost(int segment, String state) {
+        control.execute(() -> whenAssembled(() -> {
+            metrics.unreadable();
+            Objects.requireNonNull(monitor).onSegmentLost(segment, state);
+            sweep.accept(segment);
+        }));
+    }
+
+    private void whenAssembled(Runnable report) {
+        if (monitor == null) {
+            earlyReports.add(report);
+        } else {
+            report.run();
+        }
     }
 
     @Override

@@ -29,6 +29,12 @@ public final class DiskMonitor {
                 + (group + Shards.INDEX_GROUPS) + " and so on are unreadable until the next start rebuilds it");
     }
 
+    void onSegmentLost(int segment, String state) {
+        events.reportAlarm(
+                SegmentFile.path(segment) + " " + state
+                        + "; the node copies its records from their other owners; exclude the data directory from cleanup jobs");
+    }
+
     void onSegmentDeleted(int segment) {
         events.raise(
                 NodeWarning.SEGMENT_DELETED,

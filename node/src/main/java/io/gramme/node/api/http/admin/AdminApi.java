@@ -214,7 +214,10 @@ public final class AdminApi {
 
     private void ready(HttpExchange exchange) {
         List<UnmetCondition> unmet = new ArrayList<>(services.unmetConditions().get());
-        String lostMajority = services.views().current().lostMajorityMessage();
+        ClusterView view = services.views().current();
+        String lostMajority = view.lostMajorityMessage().isEmpty() && view.isCutOffFromMajority()
+                ? "requests to most of them fail"
+                : view.lostMajorityMessage();
         if (!lostMajority.isEmpty() && needsMajority(exchange)) {
             unmet.add(new UnmetCondition("majority", "other members: " + lostMajority));
         }

@@ -3,6 +3,7 @@ package io.gramme.node.api.http.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.api.health.LinkSurvey;
 import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Json;
@@ -119,7 +120,14 @@ public final class OperatorRoutes implements AdminRoutes {
                         String obstacle = engine.packingObstacle();
                         String detail = "the log has " + segments + " sealed segments of " + bytes + " bytes"
                                 + (obstacle == null ? "" : "; segments are not being packed, because " + obstacle);
-                        ports.control().execute(() -> task.markDone(detail));
+                        boolean isIncomplete = engine.hasUnsavedRecords();
+                        ports.control().execute(() -> {
+                            if (isIncomplete) {
+                                task.markFailed(LinkSurvey.UNSAVED_RECORDS);
+                            } else {
+                                task.markDone(detail);
+                            }
+                        });
                     }));
         }
         TaskRoutes.respondAccepted(exchange, task);

@@ -409,6 +409,11 @@ public final class Engine {
         });
     }
 
+    /** Whether records exist only in a file that was deleted, and would be lost by a stop. Callable from any thread. */
+    public boolean hasUnsavedRecords() {
+        return context.segments().hasDeletedFiles();
+    }
+
     /** Asynchronously reports the store's current size to the metrics. Callable from any thread. */
     public void reportSize() {
         StorageSizeCollector.start(context, shards, () -> {});
@@ -497,6 +502,15 @@ public final class Engine {
                 context.segments().onSealed(segment, endOffset);
                 context.segments().get(segment).framingBytes = framingBytes;
                 compactor.checkForWork();
+            });
+        }
+
+        @Override
+        public void onShortened(int segment) {
+            ports.background().execute(() -> {
+                if (SegmentWatch.reportShortened(context, context.segments().get(segment))) {
+                    compact((segments, bytes) -> {});
+                }
             });
         }
 

@@ -37,6 +37,15 @@ public interface EngineEvents {
         onIndexDamage(group, cause);
     }
 
+    /**
+     * A segment's file is missing or too short. The index still lists its keys, so none of them can be taken for absent.
+     *
+     * @param state what has happened to the file, as a predicate
+     */
+    default void onSegmentLost(int segment, String state) {
+        onLogDamage(new LogDamage(segment, 0, 0, "the segment " + state));
+    }
+
     /** Another program has deleted a segment's file. Nothing is lost if the node runs until it has copied the records. */
     default void onSegmentDeleted(int segment) {}
 

@@ -5,11 +5,9 @@ import io.gramme.node.store.storage.IndexCursor;
 import io.gramme.node.store.storage.IndexEntry;
 import io.gramme.node.store.storage.IndexKey;
 import io.gramme.node.store.storage.KeySpace;
-import io.gramme.node.store.storage.log.LogDamage;
 import io.gramme.node.store.storage.log.SegmentScan;
 import io.gramme.ring.Partitions;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,16 +23,18 @@ import java.util.TreeSet;
 final class LostSegments {
     private final SegmentCatalog catalog;
     private final Set<Integer> suspects = new TreeSet<>();
-    private final List<LogDamage> lost = new ArrayList<>();
+    private final EngineEvents events;
 
-    private LostSegments(SegmentCatalog catalog) {
+    private LostSegments(SegmentCatalog catalog, EngineEvents events) {
+        this.events = events;
         this.catalog = catalog;
     }
 
     /** @param truncations the end of each segment that a crash has left without a seal */
-    static List<LogDamage> find(List<GroupStore> groups, SegmentCatalog catalog, Map<Integer, Integer> truncations)
+    static void report(
+            List<GroupStore> groups, SegmentCatalog catalog, Map<Integer, Integer> truncations, EngineEvents events)
             throws IOException {
-        LostSegments search = new LostSegments(catalog);
+        LostSegments search = new LostSegments(catalog, events);
         for (SegmentCatalog.Segment segment : catalog.all()) {
             Integer end = truncations.get(segment.number);
             boolean isComplete =
@@ -49,7 +49,6 @@ final class LostSegments {
             }
         }));
         groups.forEach(search::scan);
-        return search.lost;
     }
 
     private void scan(GroupStore group) {
@@ -71,11 +70,11 @@ final class LostSegments {
     private void check(IndexEntry entry) {
         int number = entry.segment();
         if (!catalog.exists(number)) {
-            lost.add(new LogDamage(number, 0, 0, "the segment is missing"));
+            events.onSegmentLost(number, "is missing");
             suspects.remove(number);
         } else if (!isReadable(catalog.get(number).file, (long) entry.offset() + entry.length() - 1)) {
             catalog.get(number).damaged = true;
-            lost.add(new LogDamage(number, entry.offset(), entry.offset() + entry.length(), "its end is missing"));
+            events.onSegmentLost(number, "has been shortened");
             suspects.remove(number);
         }
     }

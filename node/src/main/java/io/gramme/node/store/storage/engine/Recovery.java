@@ -73,7 +73,7 @@ final class Recovery {
             openGroups(isLogComplete);
             end = replay(segments, clean);
         }
-        LostSegments.find(groups, catalog, truncations).forEach(ports.events()::onLogDamage);
+        LostSegments.report(groups, catalog, truncations, ports.events());
         groups.forEach(group -> group.wasRebuilt = rebuiltGroups.contains(group.number));
         List<GroupState> states = new ArrayList<>();
         for (GroupState state : manifest.groups()) {

@@ -7,7 +7,9 @@ import io.gramme.node.store.storage.log.PackedSegment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +70,7 @@ final class SegmentCatalog {
     }
 
     private final TreeMap<Integer, Segment> segments = new TreeMap<>();
+    private final Set<Integer> deletedFiles = ConcurrentHashMap.newKeySet();
 
     void onOpened(int number, Files.ReadFile file) {
         segments.put(number, new Segment(number, file));
@@ -94,6 +97,17 @@ final class SegmentCatalog {
 
     void remove(int number) {
         segments.remove(number);
+        deletedFiles.remove(number);
+    }
+
+    void onFileDeleted(Segment segment) {
+        segment.fileDeleted = true;
+        deletedFiles.add(segment.number);
+    }
+
+    /** Callable from any thread. */
+    boolean hasDeletedFiles() {
+        return !deletedFiles.isEmpty();
     }
 
     /** Number of the oldest segment. */

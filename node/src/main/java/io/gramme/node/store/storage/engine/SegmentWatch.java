@@ -1,7 +1,6 @@
 package io.gramme.node.store.storage.engine;
 
 import io.gramme.node.base.runtime.Files;
-import io.gramme.node.store.storage.log.LogDamage;
 import io.gramme.node.store.storage.log.SegmentFile;
 import java.io.IOException;
 
@@ -29,21 +28,23 @@ final class SegmentWatch {
         Files files = context.ports().files();
         String path = SegmentFile.path(segment.number);
         if (!files.exists(path)) {
-            segment.fileDeleted = true;
+            context.segments().onFileDeleted(segment);
             context.ports().events().onSegmentDeleted(segment.number);
             return true;
         }
         long expectedBytes = segment.isSealed() ? segment.diskBytes() : segment.observedBytes;
         segment.observedBytes = files.size(path);
         // The catalog counts one byte for an empty segment.
-        if (segment.damaged || Math.max(1, segment.observedBytes) >= expectedBytes) {
+        return Math.max(1, segment.observedBytes) < expectedBytes && reportShortened(context, segment);
+    }
+
+    /** Returns whether the fault is new. */
+    static boolean reportShortened(EngineContext context, SegmentCatalog.Segment segment) {
+        if (segment.damaged) {
             return false;
         }
         segment.damaged = true;
-        context.ports()
-                .events()
-                .onLogDamage(new LogDamage(
-                        segment.number, (int) segment.observedBytes, (int) expectedBytes, "its end is missing"));
+        context.ports().events().onSegmentLost(segment.number, "has been shortened");
         return true;
     }
 }

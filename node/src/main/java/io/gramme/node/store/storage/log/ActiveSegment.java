@@ -14,6 +14,9 @@ final class ActiveSegment {
     private final CRC32C crc = new CRC32C();
     private final int firstSegment;
     private Files.@Nullable AppendFile file;
+    /** Belongs to the listener, and is used here only for the length of the file. */
+    private Files.@Nullable ReadFile reader;
+
     private int segment;
     private int forcedOffset;
     private int framingBytes;
@@ -52,6 +55,10 @@ final class ActiveSegment {
      */
     long append(ShardBatch batch) throws IOException {
         long base = position();
+        // The append restores the length, so no later check would notice that the file was shortened.
+        if (reader != null && reader.size() < file().position()) {
+            listener.onShortened(segment);
+        }
         framingBytes += batch.framingBytes;
         ByteBuffer buffer = batch.buffer();
         FrameFormat.putBatchFrame(buffer, base, forcedOffset, crc);
@@ -88,7 +95,8 @@ final class ActiveSegment {
         segment = next;
         framingBytes = FrameFormat.SEGMENT_FRAME_BYTES + FrameFormat.SEAL_FRAME_BYTES;
         forcedOffset = FrameFormat.SEGMENT_FRAME_BYTES;
-        listener.onSegment(next, files.open(path));
+        reader = files.open(path);
+        listener.onSegment(next, reader);
     }
 
     /** Fsyncs and seals the segment, leaving the log without an active one. */

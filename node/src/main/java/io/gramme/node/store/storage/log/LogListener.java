@@ -10,6 +10,9 @@ public interface LogListener {
     /** A segment was sealed at this offset and is durable. {@code framingBytes} of it belong to no record. */
     void onSealed(int segment, int endOffset, int framingBytes);
 
+    /** Another program has cut off the end of the active segment, which now has a gap. */
+    void onShortened(int segment);
+
     /**
      * The log is fsynced up to this position. Called only with {@link SyncMode#INTERVAL}; other modes fsync commits.
      */

@@ -57,6 +57,7 @@ public final class SimNetwork {
     private int processCount;
     private long packetCount;
     private boolean dropsDatagrams;
+    private boolean blocksSpareDatagrams;
     private long bytes;
 
     public SimNetwork(SimLoop loop, Randomness randomness, EventListener listener) {
@@ -196,9 +197,17 @@ public final class SimNetwork {
 
     /** Counts a packet, and decides at random whether it is lost. */
     boolean dropsPacket(Direction direction, int length) {
+        return drops(direction, length, isBlocked(direction));
+    }
+
+    boolean dropsDatagram(Direction direction, int length) {
+        return dropsDatagrams || drops(direction, length, isBlocked(direction) && !blocksSpareDatagrams);
+    }
+
+    private boolean drops(Direction direction, int length, boolean isBlocked) {
         packetCount++;
         bytes += length;
-        boolean lost = isBlocked(direction) || occurs(link(direction).loss().dropRate());
+        boolean lost = isBlocked || occurs(link(direction).loss().dropRate());
         if (lost) {
             trace("drop", direction, length);
         }
@@ -321,8 +330,9 @@ public final class SimNetwork {
         dropsDatagrams = true;
     }
 
-    boolean dropsDatagrams() {
-        return dropsDatagrams;
+    /** Lets datagrams pass all cuts from now on, as a firewall that blocks only TCP does. */
+    public void passDatagrams() {
+        blocksSpareDatagrams = true;
     }
 
     /** Ends all partitions; links stay as they are. */

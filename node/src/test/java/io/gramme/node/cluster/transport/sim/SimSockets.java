@@ -200,7 +200,7 @@ public final class SimSockets {
                     throw new IllegalArgumentException("datagram of " + packet.length + " bytes");
                 }
                 Direction direction = new Direction(machine(), SimNetwork.machine(to));
-                if (!network.dropsDatagrams() && !network.dropsPacket(direction, packet.length)) {
+                if (!network.dropsDatagram(direction, packet.length)) {
                     deliver(direction, to, packet);
                     if (network.occurs(network.link(direction).loss().duplicateRate())) {
                         network.trace("duplicate", direction, packet.length);
