@@ -32,7 +32,7 @@ class WarningsReferenceTest {
             Connection 3 `wrong-secret`, `refused` and `unconnected`; doctor finds an old release
             ConnectivityMonitor 2 `no-majority`, and problems such as `lossy`
             DamageReports 1 `untrusted`, and doctor's check of the disks
-            DiskMonitor 2 GrammeDiskFull, and doctor's check of the disks
+            DiskMonitor 3 GrammeDiskFull, `untrusted`, and doctor's check of the disks
             FatalStop 1 the node stops, and its peers report it as dead
             ForwardedCall 1 the client receives the error
             GenerationUpdater 1 `restored` and `untrusted`
