@@ -117,6 +117,10 @@ class InstalledNodesIT {
 
         Files.writeString(file, valid.replace("127.0.0.1:", "192.0.2.1:").replace("0.0.0.0:", "192.0.2.1:"));
         assertThat(runOn(1, "node restart").err()).contains("n1 keeps running", "not an address of this machine");
+        Files.writeString(file, valid + "replication: {partitions: 32}\n");
+        assertThat(runOn(1, "node restart").err()).contains("replication.partitions cannot change");
+        Files.writeString(file, valid + "log: {file: \"\\U99999999\"}\n");
+        assertThat(runOn(1, "node restart").err()).contains("n1 keeps running");
         Files.writeString(file, valid);
 
         assertThat(node(1).resolve("pid")).hasContent(pid);

@@ -33,6 +33,7 @@ final class SafeStopCheck {
 
     private enum Fault {
         FULL_DISK,
+        TWO_DISKS_LEFT,
         CUT_LINK,
         ONE_WAY_CUT,
         KILL,
@@ -43,6 +44,8 @@ final class SafeStopCheck {
     private final Cluster cluster;
     private final LivenessCheck liveness;
     private final Randomness random;
+    /** The members that no fault concerns. Their stop is the most likely to do harm. */
+    private final List<Integer> bystanders = new ArrayList<>();
 
     SafeStopCheck(RunContext run, LivenessCheck liveness, Randomness random) {
         this.run = run;
@@ -55,14 +58,18 @@ final class SafeStopCheck {
         run.enterPhase("asking whether a member of the healthy cluster may stop");
         requirePermission(anyMember(), anyMember());
         List<String> faults = new ArrayList<>();
+        bystanders.addAll(LivenessCheck.servingMembers(cluster));
         for (int count = 1 + random.nextInt(2); count > 0; count--) {
             faults.add(inject(Fault.values()[random.nextInt(Fault.values().length)]));
         }
         cluster.run(DISK_CHECK_TIME.multipliedBy(random.nextInt(2) == 0 ? 1 : 1 + random.nextInt(10)));
         for (int round = 0; round < MAX_ROUNDS && run.oracle.hasNoProblems(); round++) {
-            int victim = anyMember();
+            bystanders.retainAll(LivenessCheck.servingMembers(cluster));
+            int victim = round < MAX_ROUNDS / 2 && !bystanders.isEmpty()
+                    ? bystanders.remove(random.nextInt(bystanders.size()))
+                    : anyMember();
             run.enterPhase("stopping " + name(victim) + " with " + faults);
-            if (ask(anyMember(), victim) == null) {
+            if (ask(round % 2 == 0 ? victim : anyMember(), victim) == null) {
                 stop(victim);
                 return;
             }
@@ -93,10 +100,13 @@ final class SafeStopCheck {
     }
 
     private String inject(Fault fault) {
-        int machine = anyMember();
-        int other = anyMember();
+        List<Integer> members = new ArrayList<>(LivenessCheck.servingMembers(cluster));
+        int machine = members.remove(random.nextInt(members.size()));
+        int other = members.isEmpty() ? machine : members.remove(random.nextInt(members.size()));
+        bystanders.removeAll(fault == Fault.TWO_DISKS_LEFT ? members : List.of(machine, other));
         switch (fault) {
             case FULL_DISK -> HealthCheck.fillDisk(cluster.machine(machine));
+            case TWO_DISKS_LEFT -> members.forEach(member -> HealthCheck.fillDisk(cluster.machine(member)));
             case MOVE -> run.operators.changeRing(random);
             case KILL -> {
                 if (machine != other) {

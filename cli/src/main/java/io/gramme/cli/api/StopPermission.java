@@ -5,6 +5,7 @@ import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -40,6 +41,18 @@ public final class StopPermission {
         }
         response.orFail();
         return "";
+    }
+
+    /** Like {@link #refusal} for the node that responds, which must also expect to start with its configuration. */
+    public static String refusalOfRestart(AdminClient admin) {
+        CliResponse status = admin.get(ClusterStatus.ROUTE);
+        List<ClusterStatus.MemberProblem> problems =
+                status.status() == 200 ? ClusterStatus.of(status.json()).problems() : List.of();
+        return problems.stream()
+                .filter(problem -> problem.reason().equals("config-invalid"))
+                .map(ClusterStatus.MemberProblem::text)
+                .findFirst()
+                .orElseGet(() -> refusal(admin, null));
     }
 
     /** Releases up to 0.7.0 know only the risks in their status. */

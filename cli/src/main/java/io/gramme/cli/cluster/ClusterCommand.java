@@ -276,7 +276,7 @@ public final class ClusterCommand {
                             suffixStart < 0
                                     ? "gramme plan join " + name
                                     : "gramme plan replace " + name.substring(0, suffixStart) + " " + name
-                                            + ", if it is a replacement for that node");
+                                            + ", if the data directory of that node is gone for good");
         }
     }
 

@@ -3,7 +3,6 @@ package io.gramme.cli.cluster;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
-import io.gramme.cli.api.ClusterStatus;
 import io.gramme.cli.api.NodeTask;
 import io.gramme.cli.api.StopPermission;
 import io.gramme.cli.api.Task;
@@ -88,12 +87,7 @@ final class RestartStep {
             return;
         }
         AdminClient admin = AdminClient.of(cli, node.name());
-        StopPermission.require(
-                () -> ClusterStatus.of(admin.get(ClusterStatus.ROUTE).json()).problems().stream()
-                        .filter(problem -> problem.reason().equals("config-invalid"))
-                        .map(ClusterStatus.MemberProblem::text)
-                        .findFirst()
-                        .orElseGet(() -> StopPermission.refusal(admin, null)));
+        StopPermission.require(() -> StopPermission.refusalOfRestart(admin));
     }
 
     private static RestartStatus statusOf(List<RestartStatus> statuses, String name) {

@@ -140,7 +140,8 @@ public final class ClusterChecks {
             findings.add(Finding.warn(
                     "disk " + name,
                     unreadable + " records or pages were unreadable since the node started",
-                    "gramme cluster events --node " + name + " --alarms, and dmesg and smartctl -a on its machine;"
+                    "gramme cluster events --node " + name + " --alarms; unless they name missing files, which the"
+                            + " node repairs, dmesg and smartctl -a on its machine;"
                             + " a restart rebuilds a damaged index"));
         }
         long dropped = Math.round(metrics.sum("gramme_trace_spans_dropped_total"));

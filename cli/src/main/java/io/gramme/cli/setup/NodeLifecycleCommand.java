@@ -1,6 +1,7 @@
 package io.gramme.cli.setup;
 
 import io.gramme.cli.api.AdminClient;
+import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.StopPermission;
@@ -10,6 +11,7 @@ import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.local.ThisMachine;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +24,9 @@ import picocli.CommandLine.Option;
 @Command
 public final class NodeLifecycleCommand implements Callable<Integer> {
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(3);
+
+    /** A node reads its configuration every two seconds. */
+    private static final Duration NOTICE_TIME = Duration.ofSeconds(3);
 
     private final CliContext cli;
     private final Action action;
@@ -135,13 +140,25 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
     private String askCluster(InstalledNode node) {
         try {
             NodeHttp http = new NodeHttp(CHECK_TIMEOUT, node.credentials());
-            return StopPermission.refusal(new AdminClient(http, node.adminUri(), List.of(node.adminUri())), null);
+            AdminClient admin = new AdminClient(http, node.adminUri(), List.of(node.adminUri()));
+            return action == Action.RESTART
+                    ? StopPermission.refusalOfRestart(admin)
+                    : StopPermission.refusal(admin, null);
         } catch (CommandFailure failure) {
             if (failure.exitCode() == ExitCodes.TIMEOUT) {
                 throw failure;
             }
             // The edit that needs the restart may have changed the admin address or the credentials.
             return StopPermission.refusal(AdminClient.of(cli, cli.pollingHttp(CHECK_TIMEOUT), null), node.name());
+        }
+    }
+
+    /** Only the running node can tell whether an edit fits its data. */
+    private static void awaitNoticeOfEdit(Path file) throws IOException {
+        long ageMillis =
+                System.currentTimeMillis() - Files.getLastModifiedTime(file).toMillis();
+        if (ageMillis < NOTICE_TIME.toMillis()) {
+            Await.pause(NOTICE_TIME.minusMillis(Math.max(0, ageMillis)));
         }
     }
 
@@ -156,6 +173,7 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
         }
         if (!force.isSet) {
             node.managedDirectory().requireValidConfiguration(node.name());
+            awaitNoticeOfEdit(node.managedDirectory().configFile());
             StopPermission.require(() -> refusal(node));
         }
         InstalledNodeStarter starter = new InstalledNodeStarter(cli, node);

@@ -11,6 +11,8 @@ import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.NodeWarning;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -33,6 +35,8 @@ final class ConfigWatch {
     /** The latest configuration that is known to start. Confined to the reading thread. */
     private Loaded startable;
 
+    private volatile boolean isMember;
+
     ConfigWatch(Loaded started) {
         this.started = started;
         this.startable = started;
@@ -50,10 +54,38 @@ final class ConfigWatch {
 
     private void poll(NodeProcess.Running running, Supplier<ConfigResult> loader, ThreadExecutor reader) {
         reader.execute(() -> {
-            ConfigResult current = withStartChecks(loader.get());
+            ConfigResult current = read(loader);
             running.node().control().execute(() -> check(running.node(), current));
             running.schedule(POLL_MILLIS, () -> poll(running, loader, reader));
         });
+    }
+
+    private ConfigResult read(Supplier<ConfigResult> loader) {
+        try {
+            return withStartChecks(loader.get());
+        } catch (RuntimeException e) {
+            // No edit of a file may stop the running node. The message could quote a secret.
+            return rejection(List.of("it cannot be parsed (" + e.getClass().getSimpleName() + ")"));
+        }
+    }
+
+    private static Rejected rejection(List<String> problems) {
+        return new Rejected(problems.stream()
+                .map(problem -> new ConfigError("configuration", "", "", problem))
+                .toList());
+    }
+
+    /** The changes that are valid by themselves, but would part a member from its data. */
+    private List<String> conflictsWithData(GrammeConfig changed) {
+        List<String> conflicts = new ArrayList<>();
+        int partitions = started.config().replication().partitions();
+        if (changed.replication().partitions() != partitions) {
+            conflicts.add("replication.partitions cannot change, because its data has " + partitions);
+        }
+        if (!Files.exists(Path.of(changed.node().dataDir(), "meta", "identity"))) {
+            conflicts.add("node.dataDir lacks its data; stop the node before you move the directory");
+        }
+        return conflicts;
     }
 
     /** The checks bind sockets and parse keys, so they are not repeated for settings that have passed them. */
@@ -63,10 +95,12 @@ final class ConfigWatch {
             return result;
         }
         StartChecks checks = StartChecks.of(loaded.config());
-        List<ConfigError> errors = new ArrayList<>(checks.errors());
-        checks.warnings().forEach(warning -> errors.add(new ConfigError("configuration", "", "", warning)));
-        if (!errors.isEmpty()) {
-            return new Rejected(errors);
+        List<String> problems = new ArrayList<>(checks.warnings());
+        if (isMember) {
+            problems.addAll(conflictsWithData(loaded.config()));
+        }
+        if (!checks.errors().isEmpty() || !problems.isEmpty()) {
+            return checks.errors().isEmpty() ? rejection(problems) : new Rejected(checks.errors());
         }
         startable = loaded;
         return result;
@@ -81,6 +115,7 @@ final class ConfigWatch {
         Member self = ring == null
                 ? null
                 : ring.members().byId(node.membership().self()).orElse(null);
+        isMember = self != null;
         Loaded valid = current instanceof Loaded loaded ? loaded : started;
         update(
                 node.events(),

@@ -112,6 +112,51 @@ class LostSegmentsSimTest {
     }
 
     @Test
+    void anActiveSegmentThatIsReplacedByACopyLosesNoLaterWrite() throws IOException {
+        startAndFill(1, false);
+        String active = segments().get(segments().size() - 1);
+        try (var copy = disk().create("log/copy");
+                var original = disk().open(active)) {
+            copy.append(original.load(0, (int) original.size()));
+        }
+        disk().rename("log/copy", active);
+        assertThat(cluster.data(0).send("PUT", "/v1/kv/b/late", "x").status()).isEqualTo(204);
+
+        cluster.nodes().stop(0);
+        cluster.startNodes(0);
+
+        assertThat(cluster.data(0).get("/v1/kv/b/late").text()).isEqualTo("x");
+    }
+
+    @Test
+    void theIntactPartOfASegmentThatIsShortenedAndThenDeletedIsSaved() throws IOException {
+        startAndFill(1, false);
+        String segment = segments().get(0);
+        disk().truncate(segment, disk().size(segment) - 100_000);
+        cluster.run(Duration.ofSeconds(10));
+        disk().delete(segment);
+
+        cluster.nodes().stop(0);
+        cluster.startNodes(0);
+
+        assertThat(cluster.data(0).get("/v1/kv/b/k0").text()).isEqualTo(value(0));
+    }
+
+    @Test
+    void aLogThatTheIndexDoesNotCoverYetIsMissedAfterACleanStop() throws IOException {
+        cluster = SimHttpCluster.start(1);
+        cluster.data(0).send("PUT", "/v1/kv/b/k", "x");
+        cluster.nodes().stop(0);
+        for (String segment : segments()) {
+            disk().delete(segment);
+        }
+
+        cluster.startNodes(0);
+
+        assertThat(cluster.admin(0).get("/v1/admin/events").text()).contains("damage");
+    }
+
+    @Test
     void aLoneNodeMayNotStopUntilItHasRoomToCopyADeletedSegment() throws IOException {
         startAndFill(1, false);
         disk().delete(segments().get(0));

@@ -121,7 +121,7 @@ final class AbsentMembers {
         }
         String startHint = liveness == Liveness.UNKNOWN
                 ? START_HINT + ", unless it is starting"
-                : "on its machine, gramme node start if its process has ended, or gramme node restart if it hangs";
+                : "on its machine, gramme node start if its process has ended, or gramme node restart if it hangs; if gramme cluster status works there, check the network";
         return startHint + "; gramme plan replace " + name + " NEW if it is lost";
     }
 

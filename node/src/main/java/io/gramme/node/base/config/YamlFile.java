@@ -52,6 +52,8 @@ final class YamlFile {
             int line = YamlErrors.line(e, text);
             errors.add(new ConfigError(
                     line == 0 ? name : name + ":" + line, "", "", "is not valid YAML: " + YamlErrors.explain(e)));
+        } catch (IllegalArgumentException e) {
+            errors.add(new ConfigError(name, "", "", "is not valid YAML: an escape sequence is not a character"));
         }
         return null;
     }

@@ -3,6 +3,7 @@ package io.gramme.node.base.runtime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The port for disk access. Paths are relative to the node's data directory and separated by {@code /}. Data is durable
@@ -50,6 +51,11 @@ public interface Files {
 
     /** Length in bytes. */
     long size(String path) throws IOException;
+
+    /** A value that differs once another file has been renamed to this path, or {@code null} if that is unknown. */
+    default @Nullable Object identity(String path) throws IOException {
+        return null;
+    }
 
     /** The sorted names in a directory. A missing directory yields an empty list; any other failure throws. */
     List<String> list(String directory) throws IOException;

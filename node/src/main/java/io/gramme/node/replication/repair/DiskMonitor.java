@@ -38,8 +38,8 @@ public final class DiskMonitor {
     void onSegmentDeleted(int segment) {
         events.raise(
                 NodeWarning.SEGMENT_DELETED,
-                "another program has deleted " + SegmentFile.path(segment)
-                        + " from the data directory; the node copies its records from the open file");
+                "another program has deleted or replaced " + SegmentFile.path(segment)
+                        + " in the data directory; the node copies its records from the open file");
     }
 
     void onIndexRebuild(IndexDamage cause) {

@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The files under one directory of a real disk with POSIX semantics (Linux and macOS). Thread-safe, but the calling
@@ -143,6 +144,12 @@ public final class NioFiles implements Files {
     @Override
     public long size(String path) throws IOException {
         return java.nio.file.Files.size(resolve(path));
+    }
+
+    @Override
+    public @Nullable Object identity(String path) throws IOException {
+        return java.nio.file.Files.readAttributes(resolve(path), BasicFileAttributes.class)
+                .fileKey();
     }
 
     @Override

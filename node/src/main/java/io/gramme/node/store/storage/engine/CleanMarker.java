@@ -4,6 +4,7 @@ import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.Files;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 
 /** The file that exists only between a clean stop and the next start. Its methods block on disk I/O. */
 final class CleanMarker {
@@ -16,19 +17,22 @@ final class CleanMarker {
                 .write(ByteBuffer.allocate(Long.BYTES).putLong(logEnd).array());
     }
 
-    /** Returns whether the last process stopped cleanly, and deletes the marker. */
-    static boolean consume(Files files) throws IOException {
+    /** Returns the end of the log if the last process stopped cleanly, and deletes the marker. */
+    static OptionalLong consume(Files files) throws IOException {
         if (!files.exists(NAME)) {
-            return false;
+            return OptionalLong.empty();
         }
-        boolean clean;
+        OptionalLong logEnd;
         try {
-            clean = new DurableCell(files, "", NAME).read().isPresent();
+            logEnd = new DurableCell(files, "", NAME)
+                    .read().stream()
+                            .mapToLong(payload -> ByteBuffer.wrap(payload).getLong())
+                            .findFirst();
         } catch (DurableCell.DamagedCell e) {
-            clean = false;
+            logEnd = OptionalLong.empty();
         }
         files.delete(NAME);
         files.forceDirectory("");
-        return clean;
+        return logEnd;
     }
 }

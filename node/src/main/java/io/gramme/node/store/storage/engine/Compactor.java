@@ -71,6 +71,8 @@ final class Compactor {
         SegmentSelector.Selection chosen = relocation == null ? selector.choose(packing::allowsRelocation) : null;
         if (chosen != null) {
             chosen.segment().busy = true;
+            // Only a rescue chooses a damaged segment. It copies the frames up to the damage, which it finds again.
+            chosen.segment().damaged = false;
             chosen.segment().movedBytes = selector.liveBytes(chosen.segment());
             relocation = new Relocation(context, shardCompactors, chosen, () -> onRelocationEnded(chosen.segment()));
         }
@@ -122,6 +124,8 @@ final class Compactor {
         segment.busy = false;
         if (segment.deletableAfterPosition > 0) {
             packer.onRelocated(segment);
+        } else if (segment.damaged) {
+            context.segments().onDamagedSegmentCopied(segment);
         }
         flushTo(segment.deletableAfterPosition);
         checkForWork();

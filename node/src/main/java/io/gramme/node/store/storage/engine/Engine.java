@@ -16,6 +16,7 @@ import io.gramme.node.store.storage.log.SyncMode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -81,13 +82,15 @@ public final class Engine {
      */
     public static Engine open(EngineSettings settings, EnginePorts ports) throws IOException {
         Files files = ports.files();
+        boolean isLogLost = files.exists(Manifest.NAME) && !files.exists(SegmentFile.DIRECTORY);
         createDirectories(files);
         AutoCloseable lock = files.lock(LOCK);
         try {
             boolean restored = Restore.isRestored(files);
-            boolean clean = CleanMarker.consume(files);
+            OptionalLong cleanEnd = CleanMarker.consume(files);
+            int lastSegment = Math.max(isLogLost ? 1 : 0, LogPosition.segment(cleanEnd.orElse(0)));
             Recovery recovery = new Recovery(settings, ports, cell(files, Manifest.NAME));
-            Engine engine = new Engine(settings, ports, lock, recovery.recover(clean));
+            Engine engine = new Engine(settings, ports, lock, recovery.recover(cleanEnd.isPresent(), lastSegment));
             engine.restored = restored;
             engine.skippedDamage = DamageMarker.exists(files);
             engine.context.writer().start();
@@ -430,11 +433,22 @@ public final class Engine {
     }
 
     /**
-     * Shuts down cleanly: rejects new writes, commits and acknowledges earlier ones, seals the log and marks the
-     * directory as clean. Callable from any thread; {@code onClosed} runs on the background executor at the end.
+     * Shuts down cleanly: copies the records of deleted segments, rejects new writes, commits and acknowledges earlier
+     * ones, seals the log and marks the directory as clean. Callable from any thread; {@code onClosed} runs on the background executor at the end.
      */
     public void close(Runnable onClosed) {
-        ports.background().execute(context::halt);
+        ports.background().execute(() -> {
+            SegmentWatch.check(context);
+            if (hasUnsavedRecords()) {
+                compact((segments, bytes) -> closeShards(onClosed));
+            } else {
+                closeShards(onClosed);
+            }
+        });
+    }
+
+    private void closeShards(Runnable onClosed) {
+        context.halt();
         Countdown shardsClosed =
                 new Countdown(settings.shards(), () -> context.writer().close(end -> onLogClosed(end, onClosed)));
         for (int shard = 0; shard < settings.shards(); shard++) {
@@ -487,8 +501,11 @@ public final class Engine {
     /** Forwards the log writer's events to the shards and the background executor. */
     private final class LogEventForwarder implements LogListener {
         @Override
-        public void onSegment(int segment, Files.ReadFile file) {
-            ports.background().execute(() -> context.segments().onOpened(segment, file));
+        public void onSegment(int segment, Files.ReadFile file, @Nullable Object identity) {
+            ports.background().execute(() -> {
+                context.segments().onOpened(segment, file);
+                context.segments().get(segment).identity = identity;
+            });
             forEachShard((storage, groups) -> {
                 storage.segmentReader().add(segment, file);
                 storage.log().onNewSegment(segment);

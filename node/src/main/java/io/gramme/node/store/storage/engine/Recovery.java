@@ -49,8 +49,11 @@ final class Recovery {
         this.manifest = Manifest.empty(settings.partitions().count());
     }
 
-    /** @param clean whether the last shutdown was clean, in which case the last segment is sealed too */
-    Recovered recover(boolean clean) throws IOException {
+    /**
+     * @param clean whether the last shutdown was clean, in which case the last segment is sealed too
+     * @param lastSegment a segment that the log is known to have reached, or 0
+     */
+    Recovered recover(boolean clean, int lastSegment) throws IOException {
         List<Integer> segments = SegmentFile.segments(ports.files().list(SegmentFile.DIRECTORY));
         Packing.deleteTemporaryFile(ports.files());
         for (int segment : segments) {
@@ -72,6 +75,10 @@ final class Recovery {
             groups.clear();
             openGroups(isLogComplete);
             end = replay(segments, clean);
+        }
+        if (LogPosition.segment(end) < lastSegment || (segments.isEmpty() && lastSegment > 0)) {
+            onSkipped(new LogDamage(lastSegment, 0, 0, "the segment is missing"));
+            end = Math.max(end, LogPosition.of(lastSegment, 0));
         }
         LostSegments.report(groups, catalog, truncations, ports.events());
         groups.forEach(group -> group.wasRebuilt = rebuiltGroups.contains(group.number));

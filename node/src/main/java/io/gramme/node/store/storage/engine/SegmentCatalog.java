@@ -29,8 +29,11 @@ final class SegmentCatalog {
 
         /** Whether part of the segment or of its index is unreadable. It is then kept until it has no live frames. */
         boolean damaged;
-        /** Whether another program has deleted its file, whose records are lost unless they are relocated. */
+        /** Whether another program has deleted or replaced its file, whose records are lost unless they are relocated. */
         boolean fileDeleted;
+        /** The {@link Files#identity} of a file that this process has created and not packed; otherwise {@code null}. */
+        @Nullable
+        Object identity;
         /** The length of its file at the {@link SegmentWatch}'s last check. */
         long observedBytes;
         /** Whether its removals were released, which happens once it is the oldest segment. */
@@ -103,6 +106,16 @@ final class SegmentCatalog {
     void onFileDeleted(Segment segment) {
         segment.fileDeleted = true;
         deletedFiles.add(segment.number);
+    }
+
+    /** Whether the segment's file is deleted, and may still have readable records that exist in no other. */
+    boolean needsRescue(Segment segment) {
+        return deletedFiles.contains(segment.number);
+    }
+
+    /** A damaged segment stays after its readable records have been copied. */
+    void onDamagedSegmentCopied(Segment segment) {
+        deletedFiles.remove(segment.number);
     }
 
     /** Callable from any thread. */

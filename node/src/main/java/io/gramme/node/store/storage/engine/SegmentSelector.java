@@ -223,7 +223,7 @@ final class SegmentSelector {
             long liveBytes = liveBytes(segment);
             double ratio = (double) liveBytes / segment.bytes;
             boolean eligible = segment.deletableAfterPosition == 0
-                    && !segment.damaged
+                    && (!segment.damaged || context.segments().needsRescue(segment))
                     && !segment.busy
                     && roomToRelocate(segment) <= movableBytes;
             if (eligible && segment.fileDeleted) {

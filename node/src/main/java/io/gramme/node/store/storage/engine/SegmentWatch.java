@@ -5,7 +5,7 @@ import io.gramme.node.store.storage.log.SegmentFile;
 import java.io.IOException;
 
 /**
- * Notices that another program has deleted or shortened a segment while the node runs. A deleted file stays readable
+ * Notices that another program has deleted, replaced or shortened a segment while the node runs. A deleted file stays readable
  * while it is open, so compaction can still copy its records to a new segment. Confined to the background executor.
  */
 final class SegmentWatch {
@@ -27,7 +27,7 @@ final class SegmentWatch {
     private static boolean check(EngineContext context, SegmentCatalog.Segment segment) throws IOException {
         Files files = context.ports().files();
         String path = SegmentFile.path(segment.number);
-        if (!files.exists(path)) {
+        if (!files.exists(path) || (segment.identity != null && !segment.identity.equals(files.identity(path)))) {
             context.segments().onFileDeleted(segment);
             context.ports().events().onSegmentDeleted(segment.number);
             return true;

@@ -79,7 +79,7 @@ public final class SnapshotReader implements AutoCloseable {
         EngineSettings settings =
                 EngineSettings.of(partitions, new TreeKey(0, 0), 1).withFlush(Long.MAX_VALUE, Long.MAX_VALUE);
         // The log was sealed before the snapshot was taken.
-        return new SnapshotReader(partitions, new Recovery(settings, ports, cell).recover(true), damageCount);
+        return new SnapshotReader(partitions, new Recovery(settings, ports, cell).recover(true, 0), damageCount);
     }
 
     public int partitionCount() {

@@ -96,7 +96,7 @@ final class ActiveSegment {
         framingBytes = FrameFormat.SEGMENT_FRAME_BYTES + FrameFormat.SEAL_FRAME_BYTES;
         forcedOffset = FrameFormat.SEGMENT_FRAME_BYTES;
         reader = files.open(path);
-        listener.onSegment(next, reader);
+        listener.onSegment(next, reader, files.identity(path));
     }
 
     /** Fsyncs and seals the segment, leaving the log without an active one. */

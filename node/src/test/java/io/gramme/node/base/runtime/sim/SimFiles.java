@@ -286,6 +286,11 @@ public final class SimFiles implements Files {
     }
 
     @Override
+    public Object identity(String path) throws IOException {
+        return disk.file(path);
+    }
+
+    @Override
     public List<String> list(String directory) {
         checkLookup(directory);
         FileSystemEntry found = disk.find(directory);
