@@ -49,7 +49,10 @@ public final class StopPermission {
         List<ClusterStatus.MemberProblem> problems =
                 status.status() == 200 ? ClusterStatus.of(status.json()).problems() : List.of();
         return problems.stream()
-                .filter(problem -> problem.reason().equals("config-invalid"))
+                .filter(problem -> problem.reason().equals("config-invalid")
+                        || (problem.reason().equals("certificate-files")
+                                && problem.member()
+                                        .equals(status.json().path("node").asText())))
                 .map(ClusterStatus.MemberProblem::text)
                 .findFirst()
                 .orElseGet(() -> refusal(admin, null));
