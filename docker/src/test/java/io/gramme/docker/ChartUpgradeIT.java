@@ -43,10 +43,10 @@ class ChartUpgradeIT {
 
     /** @param podStates a letter for each pod: R is ready, N is not ready, and M is missing */
     private static StatefulSet upgrade(Map<String, Object> values, String podStates) {
-        return render(values, podStates).the(StatefulSet.class, NAME);
+        return render(Chart.DIRECTORY, values, podStates).the(StatefulSet.class, NAME);
     }
 
-    private static Chart render(Map<String, Object> values, String podStates) {
+    private static Chart render(Path chart, Map<String, Object> values, String podStates) {
         List<HasMetadata> existing = new ArrayList<>(List.of(secret));
         existing.add(new StatefulSetBuilder(statefulSet)
                 .withNewStatus()
@@ -68,7 +68,7 @@ class ChartUpgradeIT {
                         .build());
             }
         }
-        return Chart.render(Chart.DIRECTORY, "shop", values, existing);
+        return Chart.render(chart, "shop", values, existing);
     }
 
     private static PodTemplateSpec template(Map<String, Object> values, Secret existing) {
@@ -108,15 +108,20 @@ class ChartUpgradeIT {
     }
 
     @Test
-    void asksTheClusterBeforeItStopsReadyPods() {
-        Pod hook = render(NEW_IMAGE, "RRR").the(Pod.class, NAME + "-ok-to-stop");
+    void asksTheClusterBeforeItStopsReadyPods(@TempDir Path directory) throws IOException {
+        // Helm's library does not render hooks, so turn the pod into an ordinary one.
+        Path chart = Chart.copyTo(directory);
+        Path template = chart.resolve("templates/_update.tpl");
+        Files.writeString(template, Files.readString(template).replace("helm.sh/hook", "example.org/hook"));
 
-        assertThat(hook.getMetadata().getAnnotations()).containsEntry("helm.sh/hook", "pre-upgrade");
+        Pod hook = render(chart, NEW_IMAGE, "RRR").the(Pod.class, NAME + "-ok-to-stop");
+
+        assertThat(hook.getMetadata().getAnnotations()).containsEntry("example.org/hook", "pre-upgrade");
         assertThat(hook.getSpec().getContainers().get(0).getArgs().get(0))
                 .contains("gramme node ok-to-stop --each", "--set forceRevision=2");
-        assertThat(render(Map.of("replicas", 4), "RRR").objects())
+        assertThat(render(chart, Map.of("replicas", 4), "RRR").objects())
                 .noneMatch(object -> object.getMetadata().getName().endsWith("-ok-to-stop"));
-        assertThat(render(Map.of("image.tag", "next", "forceRevision", 1), "RRR")
+        assertThat(render(chart, Map.of("image.tag", "next", "forceRevision", 1), "RRR")
                         .objects())
                 .doesNotContain(hook);
     }
