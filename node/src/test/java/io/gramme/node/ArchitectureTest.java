@@ -75,7 +75,7 @@ class ArchitectureTest {
             region: causality tree ring storage transport membership topology coordinator handoff purge restore repair admission isolation runtime metrics
             snapshot: causality document ring storage membership buckets topology background handoff runtime
             audit: runtime
-            health: ring membership topology backup coordinator region isolation runtime metrics
+            health: ring membership topology transport backup coordinator region isolation runtime metrics
             """;
 
     @Test

@@ -125,7 +125,7 @@ final class Compactor {
         if (segment.deletableAfterPosition > 0) {
             packer.onRelocated(segment);
         } else if (segment.damaged) {
-            context.segments().onDamagedSegmentCopied(segment);
+            context.segments().endRescue(segment.number);
         }
         flushTo(segment.deletableAfterPosition);
         checkForWork();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +73,8 @@ final class SegmentCatalog {
     }
 
     private final TreeMap<Integer, Segment> segments = new TreeMap<>();
-    private final Set<Integer> deletedFiles = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> deletedFiles = new TreeSet<>();
+    private volatile boolean hasDeletedFiles;
 
     void onOpened(int number, Files.ReadFile file) {
         segments.put(number, new Segment(number, file));
@@ -100,12 +101,13 @@ final class SegmentCatalog {
 
     void remove(int number) {
         segments.remove(number);
-        deletedFiles.remove(number);
+        endRescue(number);
     }
 
     void onFileDeleted(Segment segment) {
         segment.fileDeleted = true;
         deletedFiles.add(segment.number);
+        hasDeletedFiles = true;
     }
 
     /** Whether the segment's file is deleted, and may still have readable records that exist in no other. */
@@ -113,14 +115,15 @@ final class SegmentCatalog {
         return deletedFiles.contains(segment.number);
     }
 
-    /** A damaged segment stays after its readable records have been copied. */
-    void onDamagedSegmentCopied(Segment segment) {
-        deletedFiles.remove(segment.number);
+    /** The segment's readable records have been copied. A damaged segment stays in the catalog even then. */
+    void endRescue(int number) {
+        deletedFiles.remove(number);
+        hasDeletedFiles = !deletedFiles.isEmpty();
     }
 
     /** Callable from any thread. */
     boolean hasDeletedFiles() {
-        return !deletedFiles.isEmpty();
+        return hasDeletedFiles;
     }
 
     /** Number of the oldest segment. */
