@@ -94,9 +94,9 @@ class FrozenCodesTest {
             superseded, no-target, nothing-to-do, group-has-majority, still-needed, epochs-exhausted
             waiting, streaming, disk-full, checking, checked, over
             quorum, voters, bucket-quorum, zone-quorum, zone-voters, spare, backup-agent
-            ring-conflict, reload-failed, log-file, wrong-region, config-changed, ignored-setting, \
+            ring-conflict, reload-failed, log-file, wrong-region, config-changed, config-invalid, ignored-setting, \
             unreadable-metadata, stray-node, \
-            copied-directory, settings-conflict
+            copied-directory, segment-deleted, settings-conflict
             """;
 
     @Test
