@@ -170,8 +170,7 @@ class RemovalMatrixTest {
                 volume.client().send("PATCH /v1/buckets/big {\"state\":\"closed\"}");
                 volume.client().expect(200, "PATCH /v1/buckets/big {\"state\":\"dropped\"}");
             }
-            // While a disk has ample space, compaction leaves the segments that are still half live.
-            case MOVE_AWAY -> volume.addNode(cell.atWatermark ? 1 : 2);
+            case MOVE_AWAY -> volume.addNode();
         }
         volume.run(Duration.ZERO);
     }

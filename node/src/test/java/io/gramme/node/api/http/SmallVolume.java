@@ -194,13 +194,16 @@ final class SmallVolume {
         }
     }
 
-    /** Adds a node with a large disk, which takes this many partitions for each one that stays. */
-    void addNode(int weight) {
+    /**
+     * Adds a node with a large disk, which takes two thirds of the partitions. Half would not suffice, because compaction
+     * leaves the segments that are half live once the disk has space.
+     */
+    void addNode() {
         JoiningNode node = regions.joiningNode(regions.startNode("eu"));
         regions.commit(
                 0,
                 new Edit.Join(new JoiningNode(
-                        node.id(), node.name(), node.zone(), weight * node.weight(), node.addresses(), node.region())));
+                        node.id(), node.name(), node.zone(), 2 * node.weight(), node.addresses(), node.region())));
     }
 
     void takeSnapshot() {
