@@ -127,7 +127,7 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
                 || (address.getHost() != null && ThisMachine.isLocalHost(address.getHost()));
     }
 
-    /** A node that nobody can answer for is hung, or no longer matches its files. Either is a reason to restart it. */
+    /** If no check is possible, the node is hung or no longer matches its files. Either is a reason to restart it. */
     private String refusal(InstalledNode node) {
         try {
             return askCluster(node);
