@@ -5,8 +5,6 @@ import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.store.storage.MerkleTrees;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.node.store.storage.log.DiskSpaceState;
-import io.gramme.node.store.storage.log.LogListener;
 import io.gramme.node.store.storage.log.LogPosition;
 import io.gramme.node.store.storage.log.LogWriter;
 import io.gramme.node.store.storage.log.SegmentFile;
@@ -39,11 +37,11 @@ public final class Engine {
     private final EnginePorts ports;
     private final AutoCloseable lock;
     private final Recovery.Recovered recovered;
-    private final EngineContext context;
+    final EngineContext context;
     private boolean restored;
     private boolean skippedDamage;
-    private long forcedEnd;
-    private final Compactor compactor;
+    long forcedEnd;
+    final Compactor compactor;
     private final List<ShardStorage> shards = new ArrayList<>();
     private final List<List<GroupMaintenance>> maintenance = new ArrayList<>();
 
@@ -57,7 +55,7 @@ public final class Engine {
                 ports.files(),
                 ports.writer(),
                 ports.writerTimers(),
-                new LogEventForwarder(),
+                new LogEventForwarder(this, ports, shards, maintenance),
                 ports.fatal(),
                 ports.meter().clock(),
                 ports.meter().metrics().get());
@@ -496,68 +494,5 @@ public final class Engine {
                 onZero.run();
             }
         }
-    }
-
-    /** Forwards the log writer's events to the shards and the background executor. */
-    private final class LogEventForwarder implements LogListener {
-        @Override
-        public void onSegment(int segment, Files.ReadFile file, @Nullable Object identity) {
-            ports.background().execute(() -> {
-                context.segments().onOpened(segment, file);
-                context.segments().get(segment).identity = identity;
-            });
-            forEachShard((storage, groups) -> {
-                storage.segmentReader().add(segment, file);
-                storage.log().onNewSegment(segment);
-                groups.forEach(GroupMaintenance::flushIfDue);
-            });
-        }
-
-        @Override
-        public void onSealed(int segment, int endOffset, int framingBytes) {
-            ports.background().execute(() -> {
-                context.segments().onSealed(segment, endOffset);
-                context.segments().get(segment).framingBytes = framingBytes;
-                compactor.checkForWork();
-            });
-        }
-
-        @Override
-        public void onShortened(int segment) {
-            ports.background().execute(() -> {
-                if (SegmentWatch.reportShortened(context, context.segments().get(segment))) {
-                    compact((segments, bytes) -> {});
-                }
-            });
-        }
-
-        @Override
-        public void onForced(long position) {
-            ports.shardLoops().get(0).execute(() -> forcedEnd = position);
-        }
-
-        @Override
-        public void onDiskSpace(DiskSpaceState diskSpace) {
-            ports.background().execute(() -> compactor.checkForWork());
-            forEachShard((storage, groups) -> {
-                storage.log().onDiskSpace(diskSpace);
-                if (diskSpace.isFull()) {
-                    groups.forEach(GroupMaintenance::onDiskFull);
-                }
-            });
-        }
-
-        private void forEachShard(ShardTask task) {
-            for (int shard = 0; shard < settings.shards(); shard++) {
-                ShardStorage storage = shards.get(shard);
-                List<GroupMaintenance> groups = maintenance.get(shard);
-                ports.shardLoops().get(shard).execute(() -> task.run(storage, groups));
-            }
-        }
-    }
-
-    @FunctionalInterface
-    private interface ShardTask {
-        void run(ShardStorage storage, List<GroupMaintenance> groups);
     }
 }
