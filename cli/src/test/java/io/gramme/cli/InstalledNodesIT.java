@@ -119,8 +119,6 @@ class InstalledNodesIT {
         assertThat(runOn(1, "node restart").err()).contains("n1 keeps running", "not an address of this machine");
         Files.writeString(file, valid + "replication: {partitions: 32}\n");
         assertThat(runOn(1, "node restart").err()).contains("replication.partitions cannot change");
-        Files.writeString(file, valid + "log: {file: \"\\U99999999\"}\n");
-        assertThat(runOn(1, "node restart").err()).contains("n1 keeps running");
         Files.writeString(file, valid);
 
         assertThat(node(1).resolve("pid")).hasContent(pid);

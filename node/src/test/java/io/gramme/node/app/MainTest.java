@@ -48,6 +48,16 @@ class MainTest {
     }
 
     @Test
+    void rejectsAnEscapeThatIsNoCharacter() throws IOException {
+        Path file = Files.writeString(directory.resolve("gramme.yaml"), "log: {file: \"\\U99999999\"}\n");
+
+        assertThat(Main.load(List.of("-c", file.toString())))
+                .isInstanceOfSatisfying(
+                        Rejected.class,
+                        rejected -> assertThat(rejected.errors().toString()).contains("an escape sequence"));
+    }
+
+    @Test
     void helpIsNotParsedAsASetting() {
         assertThat(Main.isHelpRequest("server", "--help")).isTrue();
         assertThat(Main.isHelpRequest("server", "-c", "gramme.yaml", "-h")).isTrue();
