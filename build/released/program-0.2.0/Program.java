@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -42,11 +43,15 @@ public final class Program {
                 })
                 .build()) {
             values(gramme.bucket("later-program", Codec.utf8(), Codec.json(new TypeReference<>() {})));
-            String thread = gramme.bucket("later-program", Codec.utf8(), Codec.utf8())
+            // A callback on a completed future runs on the caller's thread, so the executor waits until it is attached.
+            CompletableFuture<Void> attached = new CompletableFuture<>();
+            threads.execute(attached::join);
+            CompletableFuture<String> callback = gramme.bucket("later-program", Codec.utf8(), Codec.utf8())
                     .async()
                     .getAll("nothing")
-                    .thenApply(nothing -> Thread.currentThread().getName())
-                    .get();
+                    .thenApply(nothing -> Thread.currentThread().getName());
+            attached.complete(null);
+            String thread = callback.get();
             check(thread.equals("a program's own"), "a callback on " + thread);
         } finally {
             threads.shutdown();
