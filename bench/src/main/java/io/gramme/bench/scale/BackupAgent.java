@@ -37,10 +37,12 @@ final class BackupAgent implements AutoCloseable {
     /** Starts the agent with backups switched off. */
     BackupAgent(MeasuredCluster cluster) throws IOException {
         this.cluster = cluster;
-        this.store = Files.createDirectory(cluster.nodes.directory().resolve("store"))
+        this.store = Files.createTempDirectory(cluster.nodes.directory(), "store")
                 .toRealPath();
         this.cli = cluster.cli();
-        cli.run("backup create-key backup.key");
+        if (!Files.exists(cli.directory().resolve("backup.key"))) {
+            cli.run("backup create-key backup.key");
+        }
         this.process = launch();
         switchOff();
     }

@@ -24,7 +24,7 @@ final class BenchmarkRun implements AutoCloseable {
     BenchmarkRun(CommandOptions options) throws IOException, InterruptedException {
         this.options = options;
         if (!options.text("beside").isEmpty()) {
-            builds.add(new Build("beside", options.distribution("beside")));
+            builds.add(new Build(Report.BESIDE, options.distribution("beside")));
         }
         builds.add(new Build(
                 "build",
@@ -37,6 +37,11 @@ final class BenchmarkRun implements AutoCloseable {
             System.out.println(build.name + ": " + build.home + ", "
                     + version.lines().findFirst().orElse(""));
         }
+    }
+
+    /** The distribution under test, which follows the one that it is compared with. */
+    Build lastBuild() {
+        return builds.get(builds.size() - 1);
     }
 
     int intOption(String option) {

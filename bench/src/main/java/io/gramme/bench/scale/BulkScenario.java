@@ -91,7 +91,7 @@ final class BulkScenario {
     /** The last build takes the backup, because it loads fastest. All builds read the same format. */
     private void backUp() throws IOException {
         try (MeasuredCluster cluster =
-                        run.cluster(run.builds.get(run.builds.size() - 1), 3).start();
+                        run.cluster(run.lastBuild(), 3).start();
                 BackupAgent agent = new BackupAgent(cluster)) {
             cluster.importFile(json, keys);
             Files.move(agent.copyOnce(), directory.resolve("backup"));
@@ -110,8 +110,8 @@ final class BulkScenario {
             } else {
                 cluster.importFile(scene.equals("csv") ? csv : json, keys);
             }
-            run.report.add(build, scene + ", keys/s", keys / BenchmarkRun.secondsSince(startNanos));
-            run.report.add(
+            run.report.addPaired(build, scene + ", keys/s", keys / BenchmarkRun.secondsSince(startNanos));
+            run.report.addPaired(
                     build,
                     scene + ", CPU time of all nodes per key, us",
                     (cluster.cpuNanos() - cpuBefore) / 1e3 / keys);

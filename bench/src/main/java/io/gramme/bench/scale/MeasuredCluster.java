@@ -1,5 +1,6 @@
 package io.gramme.bench.scale;
 
+import java.util.concurrent.Callable;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.client.Bucket;
 import io.gramme.client.Codec;
@@ -161,6 +162,17 @@ final class MeasuredCluster implements AutoCloseable {
 
     long cpuNanos() {
         return nodes.running().stream().mapToLong(NodeUsage::cpuNanos).sum();
+    }
+
+    /** Resumes the paused nodes for a task, so that the compared clusters do not take CPU time from each other. */
+    <T> T alone(Callable<T> task) throws Exception {
+        nodes.nodes().forEach(RealNode::resume);
+        // After a pause, a node refuses changes for up to two seconds.
+        TimeUnit.SECONDS.sleep(3);
+        nodes.awaitReady();
+        T result = task.call();
+        nodes.nodes().forEach(RealNode::pause);
+        return result;
     }
 
     /** Waits for background work to end, so that it does not disturb the next measurement; at most {@code --warm}. */

@@ -12,12 +12,24 @@ import java.util.stream.Collectors;
 
 /** Collects figures by row and column. Logs each figure at once, and renders a table of medians. */
 final class Report {
+    /** The column of the distribution that another is compared with. */
+    static final String BESIDE = "beside";
+
     private final Map<String, Map<String, List<Object>>> rows = new LinkedHashMap<>();
     private final Set<String> columns = new LinkedHashSet<>();
 
     /** Records a number or a text in the column of a distribution. */
     void add(BenchmarkRun.Build build, String row, Object value) {
         add(build.name(), row, value);
+    }
+
+    /** Records a number, and its ratio to the latest one of the distribution that {@code --beside} names. */
+    void addPaired(BenchmarkRun.Build build, String row, double value) {
+        add(build, row, value);
+        List<Object> baseline = rows.get(row).get(BESIDE);
+        if (baseline != null && !build.name().equals(BESIDE)) {
+            add("ratio", row, value / (double) baseline.get(baseline.size() - 1));
+        }
     }
 
     void add(String column, String row, Object value) {

@@ -22,15 +22,14 @@ public final class ScaleMain {
             new Scenario(
                     "replace", "keys=120000 value-bytes=4000 warm=45 seconds=12 max-seconds=100", ReplaceScenario::run),
             new Scenario("overload", OverloadScenario.DEFAULTS, OverloadScenario::run),
-            new Scenario("neighbours", NeighboursScenario.DEFAULTS, NeighboursScenario::run),
+            new Scenario("quiet", QuietScenario.DEFAULTS, QuietScenario::run),
             new Scenario(
                     "keys",
                     "keys=10000000 value-bytes=100 warm=45 rounds=5 seconds=15",
                     SpeedScenarios::compareKeyCounts),
+            new Scenario("gets", "value-bytes=1000 warm=45 rounds=3 seconds=10", CpuScenarios::gets),
             new Scenario(
-                    "requests",
-                    "keys=50000 value-bytes=1000 rate=2500 warm=120 rounds=3 seconds=25",
-                    SpeedScenarios::requests),
+                    "requests", "keys=50000 value-bytes=1000 warm=150 rounds=3 seconds=12", CpuScenarios::requests),
             new Scenario(
                     "lists", "keys=1000000 few=1000 value-bytes=100 warm=60 rounds=10 seconds=1", ListsScenario::run),
             new Scenario(
@@ -42,7 +41,7 @@ public final class ScaleMain {
                     "keys=1000 items=200 value-bytes=100 warm=100 rounds=6 seconds=8",
                     LatestItemsScenario::run),
             new Scenario("bulk", BulkScenario.DEFAULTS, BulkScenario::run),
-            new Scenario("spare", SpareScenario.DEFAULTS, SpareScenario::run),
+            new Scenario("scans", ScansScenario.DEFAULTS, ScansScenario::run),
             new Scenario("growth", GrowthScenario.DEFAULTS, GrowthScenario::run),
             new Scenario("space", SpaceScenario.DEFAULTS, SpaceScenario::run),
             new Scenario("tail", TailScenario.DEFAULTS, TailScenario::run),

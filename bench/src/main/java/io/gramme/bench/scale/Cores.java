@@ -1,0 +1,46 @@
+package io.gramme.bench.scale;
+
+import io.gramme.testkit.measure.NodeUsage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+
+/**
+ * Gives the measured servers one core and all clients another, so that a figure does not include the operating
+ * system's queue for a shared core. Processes and threads inherit the core of the thread that starts them.
+ */
+final class Cores {
+    private static final String SERVERS = "0";
+    private static final String CLIENTS = "1";
+
+    private Cores() {}
+
+    /** Runs a task that starts servers. Afterwards, this process and all that it starts use the clients' core. */
+    static <T> T startServers(Callable<T> task) throws Exception {
+        NodeUsage.run("taskset", "-pc", SERVERS, threadId());
+        try {
+            return task.call();
+        } finally {
+            NodeUsage.run("taskset", "-pc", CLIENTS, threadId());
+            String process = Long.toString(ProcessHandle.current().pid());
+            // The command fails if a thread ends while it runs, after it has moved the others.
+            new ProcessBuilder("taskset", "-apc", CLIENTS, process).start().waitFor();
+        }
+    }
+
+    /** Runs a task whose threads must not wait for other clients. Real-time priority needs root. */
+    static <T> T withPriority(Callable<T> task) throws Exception {
+        NodeUsage.run("chrt", "--fifo", "-p", "1", threadId());
+        try {
+            return task.call();
+        } finally {
+            NodeUsage.run("chrt", "--other", "-p", "0", threadId());
+        }
+    }
+
+    private static String threadId() throws IOException {
+        return String.valueOf(
+                Files.readSymbolicLink(Path.of("/proc/thread-self")).getFileName());
+    }
+}
