@@ -166,6 +166,7 @@ final class NodeShard {
                         guard,
                         node.hooks().usage()),
                 ShardAdapters.coordinatorSettings(config, ports.maxRecordBytes()));
+        coordinator.shard().pauses.onDelay(ports.metrics().admission().loopDelays(shardIndex));
         views.onChange(new ReconnectTrigger(transport));
         this.horizon = node.stores().horizons().port(loop.loop());
         this.purge = newPurge();

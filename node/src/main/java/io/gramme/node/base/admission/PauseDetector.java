@@ -3,6 +3,7 @@ package io.gramme.node.base.admission;
 import io.gramme.node.base.runtime.Clock;
 import io.gramme.node.base.runtime.Timers;
 import java.util.ArrayDeque;
+import java.util.function.LongConsumer;
 
 /**
  * Detects the stalls of one event loop, such as a stopped process, a long garbage collection or a suspended machine,
@@ -43,6 +44,7 @@ public final class PauseDetector {
     private volatile long seenWallMillis;
     private volatile long resumedNanos;
     private volatile boolean hasPaused;
+    private LongConsumer onDelay = nanos -> {};
     private int openWindows;
     private long lastClosedNanos;
 
@@ -76,14 +78,25 @@ public final class PauseDetector {
         return clock;
     }
 
+    /** Sets the receiver of the nanoseconds by which each tick was late, which is how long a task waits for this loop. */
+    public void onDelay(LongConsumer listener) {
+        onDelay = listener;
+    }
+
     private void start() {
         seenNanos = clock.monotonicNanos();
         seenWallMillis = clock.localWallMillis();
-        timers.schedule(TICK_MILLIS, this::onTick);
+        scheduleTick();
     }
 
-    private void onTick() {
+    private void scheduleTick() {
+        long dueNanos = seenNanos + TICK_MILLIS * 1_000_000;
+        timers.schedule(TICK_MILLIS, () -> onTick(dueNanos));
+    }
+
+    private void onTick(long dueNanos) {
         long nowNanos = observe();
+        onDelay.accept(Math.max(0, nowNanos - dueNanos));
         if (openWindows > 0) {
             for (Stall stall : stalls) {
                 if (stall.ticksLeft > 0 && --stall.ticksLeft == 0) {
@@ -93,7 +106,7 @@ public final class PauseDetector {
                 }
             }
         }
-        timers.schedule(TICK_MILLIS, this::onTick);
+        scheduleTick();
     }
 
     /** Records that the loop runs, and returns the time. */

@@ -1,5 +1,6 @@
 package io.gramme.node.base.metrics;
 
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /** Metrics of admission control. */
@@ -24,6 +25,11 @@ public interface AdmissionMetrics {
 
     /** Reports a pool of the memory budget from now on. */
     default void addMemoryPool(MemoryPool pool, long limitBytes, LongSupplier usedBytes) {}
+
+    /** Returns the recorder of the delays of a shard's event loop, in nanoseconds. */
+    default LongConsumer loopDelays(int shard) {
+        return nanos -> {};
+    }
 
     /** The origin of a request. */
     enum RequestOrigin implements Label {

@@ -8,6 +8,8 @@ import io.gramme.node.base.runtime.sim.SimExecutor;
 import io.gramme.node.base.runtime.sim.SimLoop;
 import io.gramme.node.base.runtime.sim.SimTimers;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PauseDetectorTest {
@@ -52,6 +54,19 @@ class PauseDetectorTest {
         assertThat(remainingMillis()).isNegative();
         run(150);
         assertThat(remainingMillis()).isEqualTo(2_000);
+    }
+
+    @Test
+    void reportsHowLateEachTickIs() {
+        List<Long> delaysMillis = new ArrayList<>();
+        pauses.onDelay(nanos -> delaysMillis.add(nanos / 1_000_000));
+        run(1_000);
+        assertThat(delaysMillis).hasSizeBetween(9, 10).allMatch(millis -> millis <= 1);
+
+        stall(700);
+        run(1);
+
+        assertThat(delaysMillis.get(delaysMillis.size() - 1)).isBetween(600L, 701L);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.gramme.node.base.metrics.dropwizard;
 import com.codahale.metrics.Counter;
 import io.gramme.node.base.metrics.AdmissionMetrics;
 import io.gramme.node.base.metrics.MemoryPool;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /** Records admission control metrics. */
@@ -37,6 +38,12 @@ final class AdmissionRecorder implements AdmissionMetrics {
     @Override
     public void setInFlightLimit(int requests) {
         limit.set(requests);
+    }
+
+    @Override
+    public LongConsumer loopDelays(int shard) {
+        Distribution.Cell delays = instruments.cell(Families.LOOP_DELAY, Integer.toString(shard));
+        return nanos -> delays.record(nanos / 1_000);
     }
 
     @Override

@@ -132,6 +132,10 @@ final class Families {
             "reason");
     static final Family INFLIGHT_LIMIT =
             Family.gauge("gramme_inflight_limit", "Current limit on concurrent requests per shard.");
+    static final Family LOOP_DELAY = Family.secondsHistogram(
+            "gramme_event_loop_delay_seconds",
+            "Time for which a due task waited for a shard's event loop, sampled ten times a second.",
+            "shard");
     static final Family READ_MEMORY =
             Family.gauge("gramme_read_memory_bytes", "Large values held for reads and unsent responses.");
     static final Family MEMORY_USED =
@@ -382,6 +386,7 @@ final class Families {
             INFLIGHT,
             SHED,
             INFLIGHT_LIMIT,
+            LOOP_DELAY,
             READ_MEMORY,
             MEMORY_USED,
             MEMORY_LIMIT,

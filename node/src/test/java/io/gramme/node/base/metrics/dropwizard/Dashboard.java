@@ -170,6 +170,12 @@ final class Dashboard {
                 "s",
                 new PanelQuery("{{instance}}", quantile("0.99", Families.FSYNC_SECONDS, "instance")));
         panel(
+                Families.LOOP_DELAY,
+                "Delay of the event loops, p99 (affects every request)",
+                "s",
+                new PanelQuery(
+                        "{{instance}} shard {{shard}}", quantile("0.99", Families.LOOP_DELAY, "instance, shard")));
+        panel(
                 Families.READ_SECONDS,
                 "Storage read latency by node, p99",
                 "s",

@@ -50,6 +50,8 @@ class PrometheusTextTest {
                 .isEqualTo(2);
         assertThat(parsed.value("gramme_quorum_failures_total", Map.of("op", "put", "reason", "timeout")))
                 .isOne();
+        assertThat(parsed.value("gramme_event_loop_delay_seconds_sum", Map.of("shard", "1")))
+                .isEqualTo(0.003);
         assertThat(parsed.value("gramme_hints_pending", Map.of())).isEqualTo(4);
         assertThat(parsed.value("gramme_hints_pending_bytes", Map.of())).isEqualTo(400);
         assertThat(parsed.value("gramme_inflight", Map.of("kind", "client"))).isOne();
@@ -182,6 +184,7 @@ class PrometheusTextTest {
         storage.synced(2_000_000, 64, 4_096);
         storage.diskUsage(StorageMetrics.Kind.LOG_LIVE, 7);
         AdmissionMetrics admission = metrics.admission();
+        admission.loopDelays(1).accept(3_000_000);
         admission.addMemoryPool(MemoryPool.READS, 10, () -> 1);
         admission.admitted(AdmissionMetrics.RequestOrigin.CLIENT);
         admission.admitted(AdmissionMetrics.RequestOrigin.CLIENT);
