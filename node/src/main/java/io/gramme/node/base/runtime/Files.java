@@ -147,7 +147,7 @@ public interface Files {
          */
         void allocate(long bytes) throws IOException;
 
-        /** Appends all remaining bytes. After a failure the file's end is undefined: stop using it. */
+        /** Appends all remaining bytes. A failure may leave some of them behind the position, which a repeat overwrites. */
         void append(ByteBuffer bytes) throws IOException;
 
         /** Bytes appended so far, counted from the file's start. */

@@ -49,7 +49,7 @@ final class ActiveSegment {
     }
 
     /**
-     * Appends a batch.
+     * Appends a batch. After a failure, nothing but the same batch may follow.
      *
      * @return the log position of its batch frame
      */
@@ -59,12 +59,10 @@ final class ActiveSegment {
         if (reader != null && reader.size() < file().position()) {
             listener.onShortened(segment);
         }
-        framingBytes += batch.framingBytes;
         ByteBuffer buffer = batch.buffer();
         FrameFormat.putBatchFrame(buffer, base, forcedOffset, crc);
-        int end = buffer.position();
-        file().append(buffer.flip());
-        buffer.limit(buffer.capacity()).position(end);
+        file().append(buffer.duplicate().flip());
+        framingBytes += batch.framingBytes;
         return base;
     }
 

@@ -8,7 +8,9 @@ import io.gramme.node.base.runtime.SerialExecutor;
 import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.store.storage.Storage.Durability;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -18,8 +20,8 @@ import java.util.function.Supplier;
  *
  * <p>It uses group commit without a timer: the first batch to arrive queues a commit behind the tasks already on the
  * writer's executor. An idle writer therefore commits immediately, and a busy one commits all batches that arrived
- * during the previous fsync. A failed append or fsync is fatal, because the kernel may have dropped the pages and a
- * retry could falsely succeed.
+ * during the previous fsync. A failed fsync is fatal, because the kernel may have dropped the pages and a retry could
+ * falsely succeed. So is a failed append, unless the disk is full: then it is repeated at the same position.
  *
  * <p>{@link #submit}, {@link #barrier}, {@link #seal} and {@link #close} may be called from any thread. The writer's
  * state is confined to its executor.
@@ -29,7 +31,7 @@ public final class LogWriter {
     private static final long SPACE_CHECK_BYTES = 8L << 20;
     /** It is also checked at this interval, because other processes may fill the disk. */
     private static final long SPACE_CHECK_MILLIS = 1000;
-    /** Appends wait unless this much would remain free, because a failed append stops the node. */
+    /** On a nearly full disk, appends wait unless this much would remain free for the next segment and small files. */
     private static final long MIN_FREE_BYTES = 64 << 10;
 
     private final LogSettings settings;
@@ -40,7 +42,7 @@ public final class LogWriter {
     private final FatalHandler fatal;
     private final Clock clock;
     private final StorageMetrics metrics;
-    private final List<Submission> waiting = new ArrayList<>();
+    private final Deque<Submission> waiting = new ArrayDeque<>();
     private final ActiveSegment active;
     private final SyncedEnd syncedEnd;
     private volatile DiskSpaceState diskSpace = DiskSpaceState.UNKNOWN;
@@ -138,25 +140,21 @@ public final class LogWriter {
     private void onSubmitted(Submission submission) {
         waiting.add(submission);
         if (settings.sync() == SyncMode.ALWAYS) {
-            whenSpaceIsFree(this::commit);
+            commitThen(() -> {});
         } else if (!commitQueued) {
             commitQueued = true;
-            executor.execute(() -> whenSpaceIsFree(this::onCommitDue));
+            executor.execute(() -> commitThen(() -> commitQueued = false));
         }
     }
 
-    private void onCommitDue() {
-        commitQueued = false;
-        commit();
-    }
-
-    /** Runs the task once there is disk space, which other processes may have used up. Batches keep their order. */
-    private void whenSpaceIsFree(Runnable task) {
-        if (failed || closed || hasSpace()) {
+    /** Runs the task once all batches are committed. They may have to wait for space that other processes have used. */
+    private void commitThen(Runnable task) {
+        runGuarded(this::commit);
+        if (waiting.isEmpty() || failed || closed) {
             task.run();
         } else {
             runGuarded(this::checkSpace);
-            timers.schedule(SPACE_CHECK_MILLIS, () -> whenSpaceIsFree(task));
+            timers.schedule(SPACE_CHECK_MILLIS, () -> commitThen(task));
         }
     }
 
@@ -172,29 +170,40 @@ public final class LogWriter {
         }
     }
 
-    private void commit() {
-        if (waiting.isEmpty() || failed || closed) {
-            return;
+    private void commit() throws IOException {
+        List<Committed> appended = new ArrayList<>();
+        while (!waiting.isEmpty() && tryAppend(waiting.element(), appended)) {
+            waiting.remove();
         }
-        List<Submission> submissions = List.copyOf(waiting);
-        waiting.clear();
-        try {
-            List<Committed> appended = new ArrayList<>();
-            for (Submission submission : submissions) {
-                if (!active.fits(submission.batch().bytes()) && canRoll()) {
-                    force();
-                    deliver(appended, Durability.DURABLE);
-                    active.roll(submission.batch().bytes());
-                }
-                bytesSinceSpaceCheck += submission.batch().bytes();
-                unsyncedRecords += submission.batch().frameCount();
-                unsyncedBytes += submission.batch().bytes();
-                appended.add(new Committed(submission, active.append(submission.batch())));
-            }
+        if (!appended.isEmpty()) {
             finishCommit(appended);
-        } catch (IOException | RuntimeException e) {
-            fail(e);
         }
+    }
+
+    /** Returns {@code false} if the disk has no space. A disk that had plenty is queried only after a failure. */
+    private boolean tryAppend(Submission submission, List<Committed> appended) throws IOException {
+        ShardBatch batch = submission.batch();
+        boolean fits = active.fits(batch.bytes());
+        if ((!fits || diskSpace.isNearlyFull()) && !hasSpace()) {
+            return false;
+        }
+        if (!fits && canRoll()) {
+            force();
+            deliver(appended, Durability.DURABLE);
+            active.roll(batch.bytes());
+        }
+        try {
+            appended.add(new Committed(submission, active.append(batch)));
+        } catch (IOException e) {
+            if (hasSpace()) {
+                throw e;
+            }
+            return false;
+        }
+        bytesSinceSpaceCheck += batch.bytes();
+        unsyncedRecords += batch.frameCount();
+        unsyncedBytes += batch.bytes();
+        return true;
     }
 
     /**
@@ -260,8 +269,7 @@ public final class LogWriter {
 
     /** Makes all earlier submissions durable, then runs the task on the writer's executor. */
     public void barrier(Runnable callback) {
-        executor.execute(() -> whenSpaceIsFree(() -> {
-            commit();
+        executor.execute(() -> commitThen(() -> {
             if (runGuarded(this::force)) {
                 callback.run();
             }
@@ -272,12 +280,11 @@ public final class LogWriter {
      * Seals the active segment and begins another once that is possible, then runs the task on the writer's executor.
      */
     public void seal(Runnable callback) {
-        executor.execute(() -> whenSpaceIsFree(() -> {
-            commit();
+        executor.execute(() -> commitThen(() -> {
             int previousSegment = LogPosition.segment(active.position());
             boolean succeeded = runGuarded(() -> {
                 force();
-                if (files.canCreateFile()) {
+                if (hasSpace() && files.canCreateFile()) {
                     active.roll(0);
                 }
             });
@@ -291,8 +298,7 @@ public final class LogWriter {
 
     /** Commits the queued batches, seals the segment and reports the log's end. Later batches are ignored. */
     public void close(CloseListener callback) {
-        executor.execute(() -> {
-            commit();
+        executor.execute(() -> commitThen(() -> {
             if (runGuarded(() -> {
                 force();
                 active.close();
@@ -300,7 +306,7 @@ public final class LogWriter {
                 closed = true;
                 callback.onClosed(active.position());
             }
-        });
+        }));
     }
 
     /** Receives the log's final end position. */

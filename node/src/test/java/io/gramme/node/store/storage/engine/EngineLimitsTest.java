@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The requests that the engine rejects, and the faults that stop it. */
 @Tag("full")
@@ -270,8 +272,10 @@ class EngineLimitsTest {
         assertThat(fixture.fatalErrors).isEmpty();
     }
 
-    @Test
-    void aDiskSuddenlyFilledByOtherProcessesStopsNoNodeAndLosesNoWrite() {
+    /** With a few bytes left, the first append is partly written before it fails. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 30})
+    void aDiskSuddenlyFilledByOtherProcessesStopsNoNodeAndLosesNoWrite(int freeBytes) throws IOException {
         for (SyncMode sync : SyncMode.values()) {
             SimFiles files = SimFiles.empty();
             files.setCapacity(400L << 20);
@@ -279,7 +283,7 @@ class EngineLimitsTest {
             EngineFixture fixture =
                     new EngineFixture(files, 1, small.withLog(small.log().withSync(sync)));
             fixture.put("before", "v");
-            files.setOtherUsageBytes(400L << 20);
+            files.setOtherUsageBytes(files.space().freeBytes() - freeBytes);
             List<String> acknowledged = new ArrayList<>();
             fixture.put("during", "v", () -> acknowledged.add("during"));
             fixture.put("also", "v", () -> acknowledged.add("also"));
