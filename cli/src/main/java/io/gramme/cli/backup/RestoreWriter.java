@@ -51,6 +51,10 @@ final class RestoreWriter implements AutoCloseable {
         ObjectNode next() {
             return (ObjectNode) operations.get(0);
         }
+
+        boolean isFinished() {
+            return operations.isEmpty();
+        }
     }
 
     private final Sender sender;
@@ -58,7 +62,7 @@ final class RestoreWriter implements AutoCloseable {
     private final Console console;
     private final ProgressBar bar;
     private final LongSupplier totalKeys;
-    private final BulkWriter<Change> batches = new BulkWriter<>(BulkWriter.DEFAULT_WRITES_IN_FLIGHT, this::write);
+    private final BulkWriter<Change> batches = new BulkWriter<>(BulkWriter.DEFAULT_WRITES_IN_FLIGHT, new Changes());
     private final String runId = UUID.randomUUID().toString();
     private final AtomicLong requestIds = new AtomicLong();
     private final AtomicLong conflictCount = new AtomicLong();
@@ -105,41 +109,54 @@ final class RestoreWriter implements AutoCloseable {
         return List.copyOf(conflicts);
     }
 
-    private void write(int owner, List<Change> changes) {
-        try {
-            writeInRounds(owner, new ArrayList<>(changes));
-            finishedKeys.addAndGet(changes.size());
-        } catch (RuntimeException e) {
-            CommandFailure cause = UnexpectedErrors.toFailure(e);
-            throw new CommandFailure(
-                    cause.exitCode(),
-                    "the restore is incomplete: " + cause.getMessage(),
-                    (cause.exitCode() == ExitCodes.BUCKET_REFUSED
-                                    ? "have the bucket opened or its quota raised, then "
-                                    : "")
-                            + "resume it with the command that it printed");
+    private final class Changes implements BulkWriter.Batches<Change> {
+        /** Each round sends the next operation of every change. */
+        @Override
+        public List<Change> attempt(int turn, List<Change> changes) {
+            List<Change> remaining = new ArrayList<>(changes);
+            try {
+                while (!remaining.isEmpty() && send(turn, remaining).isSuccess()) {
+                    remaining.removeIf(Change::isFinished);
+                }
+            } catch (RuntimeException failure) {
+                // The change that is written alone reports a failure that lasts.
+            }
+            remaining.removeIf(Change::isFinished);
+            return remaining;
+        }
+
+        @Override
+        public void writeAlone(int turn, Change change) {
+            try {
+                while (!change.isFinished()) {
+                    new RetryPolicy()
+                            .outlastingOverload()
+                            .send((number, headers) -> send(turn + number, List.of(change)))
+                            .orFail();
+                }
+            } catch (RuntimeException e) {
+                CommandFailure cause = UnexpectedErrors.toFailure(e);
+                throw new CommandFailure(
+                        cause.exitCode(),
+                        "the restore is incomplete: " + cause.getMessage(),
+                        (cause.exitCode() == ExitCodes.BUCKET_REFUSED
+                                        ? "have the bucket opened or its quota raised, then "
+                                        : "")
+                                + "resume it with the command that it printed");
+            }
         }
     }
 
-    /** Each round sends the next operation of every change, and repeats those that fail transiently. */
-    private void writeInRounds(int owner, List<Change> changes) {
-        while (!changes.isEmpty()) {
-            changes.forEach(change -> change.next()
-                    .put("idempotencyKey", runId + requestIds.incrementAndGet())
-                    .remove("repeat"));
-            List<Change> pending = new ArrayList<>(changes);
-            new RetryPolicy()
-                    .outlastingOverload()
-                    .send((number, headers) -> attempt(owner + number, pending, number > 0))
-                    .orFail();
-            changes.removeIf(change -> change.operations.isEmpty());
-        }
-    }
-
-    /** Removes the changes with a final result. Returns the failure of another one as if it were the response. */
-    private CliResponse attempt(int turn, List<Change> pending, boolean isRepeat) {
+    /** Sends each change's next operation. Returns the failure of one that remains as if it were the response. */
+    private CliResponse send(int turn, List<Change> pending) {
         ArrayNode operations = Json.array();
-        pending.forEach(change -> operations.add(isRepeat ? change.next().put("repeat", true) : change.next()));
+        for (Change change : pending) {
+            ObjectNode next = change.next();
+            operations.add(
+                    next.has("idempotencyKey")
+                            ? next.put("repeat", true)
+                            : next.put("idempotencyKey", runId + requestIds.incrementAndGet()));
+        }
         BatchNodes.Response sent = sender.send(turn, operations);
         CliResponse response = sent.batch();
         if (!response.isSuccess()) {
@@ -149,7 +166,7 @@ final class RestoreWriter implements AutoCloseable {
         for (JsonNode result : sent.results()) {
             Change change = changes.next();
             if (settle(change, result)) {
-                changes.remove();
+                finishedKeys.addAndGet(change.isFinished() ? 1 : 0);
             } else if (response.isSuccess() || response.isRetryable()) {
                 String detail = describe(change.next()) + ": "
                         + result.path("problem").path("detail").asText();
@@ -176,7 +193,8 @@ final class RestoreWriter implements AutoCloseable {
         if (status / 100 == 2 || (status == 412 && isAlreadyApplied(change))) {
             change.operations.remove(0);
         } else if (DocumentSupport.isInvalidDocument(type) && change.next().remove("document") != null) {
-            // A document that has outgrown every limit is still readable as a plain value.
+            // A document that has outgrown every limit is still readable as a plain value, which is another write.
+            change.next().remove(List.of("idempotencyKey", "repeat"));
             console.warn(describe(change.next()) + " is restored as a plain value, not as a document: " + detail);
         } else if (KEY_FAILURES.contains(status) && ExitCodes.ofProblem(status, type) != ExitCodes.BUCKET_REFUSED) {
             String key = describe(change.next());

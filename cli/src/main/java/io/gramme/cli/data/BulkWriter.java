@@ -11,8 +11,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * The write path of imports and restores. It groups changes by their first owner into batches, and writes several
- * batches at once, within a bounded amount of memory. Only the command's thread calls the methods.
+ * The write path of imports and restores. It groups changes by their first owner into batches, writes several
+ * batches at once within a bounded amount of memory, and repeats those that fail. Only the command's thread calls the methods.
  *
  * @param <T> one key's change
  */
@@ -23,13 +23,22 @@ public final class BulkWriter<T> implements AutoCloseable {
     public static final int DEFAULT_WRITES_IN_FLIGHT = 256;
 
     private static final int BATCH_KEYS = 200;
+    private static final int MAX_BATCH_ATTEMPTS = 4;
     private static final int MAX_UNSENT_BYTES = 1 << 20;
     private static final long MAX_RUNNING_BYTES = 8 << 20;
 
-    /** Writes one batch, and blocks until its changes are settled. Several threads call it at once. */
-    @FunctionalInterface
+    /** The ways to write changes. The methods block, and several threads call them at once. */
     public interface Batches<T> {
-        void write(int owner, List<T> changes);
+        /** Sends the changes once, first to the live member at position {@code turn}, and returns the unsettled ones. */
+        List<T> attempt(int turn, List<T> changes);
+
+        /** Settles one change, with retries that outlast a restart or an overload. */
+        void writeAlone(int turn, T change);
+
+        /** Settles the changes for which batches keep failing. */
+        default void writeRest(int turn, List<T> changes) {
+            changes.forEach(change -> writeAlone(turn, change));
+        }
     }
 
     private final class Batch {
@@ -87,7 +96,19 @@ public final class BulkWriter<T> implements AutoCloseable {
         unsent.remove(owner);
         unsentBytes -= batch.bytes;
         runningBytes += batch.bytes;
-        running.add(new Running(threads.submit(() -> batches.write(owner, batch.changes)), batch.bytes));
+        running.add(new Running(threads.submit(() -> write(owner, batch.changes)), batch.bytes));
+    }
+
+    /** After a failure, one change goes ahead alone. Once it has succeeded, the others are sent as a batch again. */
+    private void write(int owner, List<T> changes) {
+        List<T> pending = changes;
+        for (int i = 0; i < MAX_BATCH_ATTEMPTS && !pending.isEmpty(); i++) {
+            pending = batches.attempt(owner + i, pending);
+            if (!pending.isEmpty()) {
+                batches.writeAlone(owner + i + 1, pending.remove(0));
+            }
+        }
+        batches.writeRest(owner, pending);
     }
 
     private void awaitOldest() {

@@ -37,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 final class ImportRun {
     private static final long CHECKPOINT_RECORDS = 500;
     private static final long CHECKPOINT_NANOS = 250_000_000;
-    private static final int MAX_BATCH_ATTEMPTS = 4;
     private static final int OPERATION_BYTES = 200;
     private static final int MAX_BYTES_IN_FLIGHT = 16 << 20;
 
@@ -76,14 +75,7 @@ final class ImportRun {
     void run(ImportPlan plan, ImportWrites writes, BatchNodes nodes, int batchedInFlight) throws IOException {
         boolean hasBatches = nodes.knowsOwners() && batchedInFlight >= BulkWriter.WRITES_PER_BATCH;
         BulkWriter<Line> batches =
-                new BulkWriter<>(Math.max(batchedInFlight, BulkWriter.WRITES_PER_BATCH), (owner, lines) -> {
-                    // A failure must not keep the command from waiting for the other writes.
-                    try {
-                        sendBatch(nodes, owner, lines);
-                    } catch (RuntimeException | Error failure) {
-                        onFailure(lines.get(0).entry, failure);
-                    }
-                });
+                new BulkWriter<>(Math.max(batchedInFlight, BulkWriter.WRITES_PER_BATCH), new LineBatches(nodes));
         ProgressBar bar = new ProgressBar(console, "import", "records");
         try {
             bar.follow(settled::get, () -> plan.recordCount() - plan.duplicateCount());
@@ -139,19 +131,33 @@ final class ImportRun {
         }
     }
 
-    /**
-     * After a failure, one line goes ahead as a single request, whose retries outlast a restart or an overload. Once it
-     * has succeeded, the others are sent as a batch again.
-     */
-    private void sendBatch(BatchNodes nodes, int owner, List<Line> lines) {
-        List<Line> pending = lines;
-        for (int i = 0; i < MAX_BATCH_ATTEMPTS && !pending.isEmpty() && firstFailure.get() == null; i++) {
-            pending = attemptBatch(nodes, owner + i, pending);
-            if (!pending.isEmpty()) {
-                store(pending.remove(0));
+    /** Records failures instead of throwing them, so that the command still waits for the other writes. */
+    private final class LineBatches implements BulkWriter.Batches<Line> {
+        private final BatchNodes nodes;
+
+        LineBatches(BatchNodes nodes) {
+            this.nodes = nodes;
+        }
+
+        @Override
+        public List<Line> attempt(int turn, List<Line> lines) {
+            try {
+                return firstFailure.get() == null ? attemptBatch(nodes, turn, lines) : List.of();
+            } catch (RuntimeException | Error failure) {
+                onFailure(lines.get(0).entry, failure);
+                return List.of();
             }
         }
-        pending.forEach(this::sendAlone);
+
+        @Override
+        public void writeAlone(int turn, Line line) {
+            store(line);
+        }
+
+        @Override
+        public void writeRest(int turn, List<Line> lines) {
+            lines.forEach(ImportRun.this::sendAlone);
+        }
     }
 
     /** Returns the lines that another batch may settle. */

@@ -17,6 +17,7 @@ import java.io.PrintStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -46,10 +47,16 @@ class RestoreWriterTest {
             return BatchNodes.Response.of(
                     new CliResponse(URI.create("http://127.0.0.1"), 200, Map.of("Retry-After", "0"), json(body)));
         };
+        return write(node, operationsOfKey, 1);
+    }
+
+    private static List<String> write(RestoreWriter.Sender node, String operations, int keys) throws IOException {
         PrintStream discarded = new PrintStream(OutputStream.nullOutputStream());
         try (RestoreWriter writer =
                 new RestoreWriter(node, operation -> 0, new CliContext(discarded, discarded).console(), () -> 1)) {
-            writer.add((ArrayNode) Json.read(json(operationsOfKey)), 1);
+            for (int i = 0; i < keys; i++) {
+                writer.add((ArrayNode) Json.read(json(operations)), 1);
+            }
             writer.finish();
             return writer.conflicts();
         }
@@ -112,6 +119,24 @@ class RestoreWriterTest {
 
         assertThat(write("", statuses)).isEmpty();
         assertThat(sent).hasSize(22);
+    }
+
+    @Test
+    void writesKeysAloneIfAProxyRefusesTheirBatch() throws IOException {
+        List<Integer> sizes = new ArrayList<>();
+        RestoreWriter.Sender proxy = (turn, operations) -> {
+            sizes.add(operations.size());
+            return BatchNodes.Response.of(new CliResponse(
+                    URI.create("http://127.0.0.1"),
+                    operations.size() > 3 ? 413 : 200,
+                    Map.of(),
+                    json("{'results':[" + String.join(",", Collections.nCopies(operations.size(), "{'status':204}"))
+                            + "]}")));
+        };
+
+        assertThat(write(proxy, "[{'op':'put','bucket':'b','key':'k','text':'a'}]", 5))
+                .isEmpty();
+        assertThat(sizes).containsExactly(5, 1, 4, 1, 3);
     }
 
     @Test
