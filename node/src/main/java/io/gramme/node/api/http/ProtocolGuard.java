@@ -7,6 +7,7 @@ import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.Problem;
 import io.gramme.node.api.http.exchange.RepeatHeader;
 import io.gramme.node.api.http.exchange.RequestHead;
+import io.gramme.node.base.admission.MemoryBudget;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
@@ -16,6 +17,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
@@ -24,6 +26,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
@@ -86,6 +89,9 @@ final class ProtocolGuard extends ChannelDuplexHandler {
     private boolean closing;
     /** Whether the client uses plain HTTP although TLS is required. */
     private boolean plainHttp;
+
+    /** Whether the last write was a whole, small and successful response. */
+    private boolean hasSmallResponse;
 
     private ProtocolGuard(ConnectionInput input, RequestPreprocessor preprocessor, ConnectionTimeouts timeouts) {
         this.input = input;
@@ -246,6 +252,9 @@ final class ProtocolGuard extends ChannelDuplexHandler {
             sentFinalError = response.status().code() >= 400
                     && response.headers().contains(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE, true);
         }
+        hasSmallResponse = message instanceof FullHttpResponse full
+                && full.status().codeClass() == HttpStatusClass.SUCCESS
+                && full.content().readableBytes() <= MemoryBudget.TINY_BYTES;
         if (!(message instanceof LastHttpContent && responseStarted)) {
             context.write(message, promise);
             return;
@@ -257,6 +266,20 @@ final class ProtocolGuard extends ChannelDuplexHandler {
         if (discardingInput) {
             context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         }
+    }
+
+    /**
+     * Sends small responses together, after the event loop has served the requests that it has read. Otherwise each
+     * system call evicts the requests' code from the processor's caches, and wakes a proxy for a single response.
+     */
+    @Override
+    public void flush(ChannelHandlerContext context) {
+        if (hasSmallResponse && input.mayDelayResponse()) {
+            context.executor().execute(context::flush);
+        } else {
+            context.flush();
+        }
+        hasSmallResponse = false;
     }
 
     private void rejectMalformedBody(ChannelHandlerContext context) {

@@ -128,6 +128,11 @@ public final class ConnectionInput extends ChannelDuplexHandler {
         return waitedNanos / 1_000_000;
     }
 
+    /** Whether nothing here can close the connection before the current response is sent, and memory is plentiful. */
+    public boolean mayDelayResponse() {
+        return !isInRequest && !budget.isTight(MemoryPool.SMALL);
+    }
+
     /** Whether the decoder must stop, and {@linkplain #takeBack return} the rest of its input. */
     public boolean isBlocked() {
         return isPaused || (isResponding && !isInRequest);
