@@ -37,8 +37,8 @@ final class BackupAgent implements AutoCloseable {
     /** Starts the agent with backups switched off. */
     BackupAgent(MeasuredCluster cluster) throws IOException {
         this.cluster = cluster;
-        this.store = Files.createTempDirectory(cluster.nodes.directory(), "store")
-                .toRealPath();
+        this.store =
+                Files.createTempDirectory(cluster.nodes.directory(), "store").toRealPath();
         this.cli = cluster.cli();
         if (!Files.exists(cli.directory().resolve("backup.key"))) {
             cli.run("backup create-key backup.key");

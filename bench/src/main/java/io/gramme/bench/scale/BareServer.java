@@ -11,7 +11,7 @@ import java.util.Map;
 public final class BareServer {
     private BareServer() {}
 
-    /** Listens on the given port, prints a line, and exits at the end of its input. */
+    /** Listens on the given port, prints it, and exits at the end of its input. */
     public static void main(String[] arguments) throws IOException {
         Map<String, byte[]> values = new HashMap<>();
         Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setPreferNativeTransport(true))
@@ -21,7 +21,7 @@ public final class BareServer {
                         .end(Buffer.buffer(values.computeIfAbsent(request.path(), key -> new byte[1_000]))))
                 .listen(Integer.parseInt(arguments[0]), "127.0.0.1")
                 .await();
-        System.out.println("listening");
+        System.out.println(arguments[0]);
         System.in.readAllBytes();
         System.exit(0);
     }

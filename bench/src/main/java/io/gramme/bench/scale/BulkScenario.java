@@ -90,8 +90,7 @@ final class BulkScenario {
 
     /** The last build takes the backup, because it loads fastest. All builds read the same format. */
     private void backUp() throws IOException {
-        try (MeasuredCluster cluster =
-                        run.cluster(run.lastBuild(), 3).start();
+        try (MeasuredCluster cluster = run.cluster(run.lastBuild(), 3).start();
                 BackupAgent agent = new BackupAgent(cluster)) {
             cluster.importFile(json, keys);
             Files.move(agent.copyOnce(), directory.resolve("backup"));

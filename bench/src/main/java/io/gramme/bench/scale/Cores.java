@@ -22,10 +22,26 @@ final class Cores {
         try {
             return task.call();
         } finally {
-            NodeUsage.run("taskset", "-pc", CLIENTS, threadId());
-            String process = Long.toString(ProcessHandle.current().pid());
-            // The command fails if a thread ends while it runs, after it has moved the others.
-            new ProcessBuilder("taskset", "-apc", CLIENTS, process).start().waitFor();
+            move(ProcessHandle.current().pid(), CLIENTS);
+        }
+    }
+
+    /** Lends a running server the clients' core too, so that its JIT compilers finish sooner. */
+    static void share(long pid) throws IOException, InterruptedException {
+        move(pid, SERVERS + "," + CLIENTS);
+    }
+
+    /** Ends {@link #share}. */
+    static void confine(long pid) throws IOException, InterruptedException {
+        move(pid, SERVERS);
+    }
+
+    /** The command fails if a thread ends while it runs, so it is repeated once. */
+    private static void move(long pid, String cores) throws IOException, InterruptedException {
+        try {
+            NodeUsage.run("taskset", "-apc", cores, Long.toString(pid));
+        } catch (IOException e) {
+            NodeUsage.run("taskset", "-apc", cores, Long.toString(pid));
         }
     }
 

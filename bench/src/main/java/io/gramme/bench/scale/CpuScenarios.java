@@ -25,7 +25,7 @@ final class CpuScenarios {
         int port = clusters.get(0).nodes.freePort();
         URI bareAddress = URI.create("http://127.0.0.1:" + port);
         try (Program bare = Cores.startServers(() -> new Program(run.lastBuild(), BareServer.class, port))) {
-            bare.readLine();
+            bare.readResult();
             GETS.run(bareAddress, run.intOption("warm"));
             for (MeasuredCluster cluster : clusters) {
                 cluster.alone(() -> {
@@ -55,11 +55,17 @@ final class CpuScenarios {
         try {
             for (BenchmarkRun.Build build : run.builds) {
                 MeasuredCluster cluster = Cores.startServers(run.cluster(build, 3)::start);
+                for (long pid : cluster.pids()) {
+                    Cores.share(pid);
+                }
                 cluster.fill("key", run.intOption("keys"));
                 Side side = new Side(cluster, startClient(run, cluster));
                 sides.add(side);
                 side.client.ask("50 " + run.intOption("warm"));
-                cluster.nodes.nodes().forEach(RealNode::pause);
+                for (RealNode node : cluster.nodes.nodes()) {
+                    node.pause();
+                    Cores.confine(node.pid());
+                }
             }
             for (int round = 0; round < run.intOption("rounds"); round++) {
                 for (Side side : sides) {
@@ -91,7 +97,7 @@ final class CpuScenarios {
         List<Long> client = List.of(side.client.pid());
         CpuNanos nodesBefore = CpuNanos.of(side.cluster.pids());
         long clientBefore = CpuNanos.totalOf(client);
-        long calls = Long.parseLong(side.client.ask(readPercent + " " + run.intOption("seconds")));
+        long calls = side.client.ask(readPercent + " " + run.intOption("seconds"));
         long clientNanos = CpuNanos.totalOf(client) - clientBefore;
         CpuNanos nodes = CpuNanos.of(side.cluster.pids()).minus(nodesBefore);
         BenchmarkRun.Build build = side.cluster.build;

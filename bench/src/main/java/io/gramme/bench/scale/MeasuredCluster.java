@@ -1,6 +1,5 @@
 package io.gramme.bench.scale;
 
-import java.util.concurrent.Callable;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.client.Bucket;
 import io.gramme.client.Codec;
@@ -21,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 /** A cluster that runs one distribution with its default JVM flags, and an {@code lww} bucket on it. */

@@ -27,19 +27,21 @@ final class Program implements AutoCloseable {
         this.output = process.inputReader(StandardCharsets.UTF_8);
     }
 
-    /** Sends a line, and returns the response. */
-    String ask(String line) throws IOException {
+    /** Sends a line, and returns its result. */
+    long ask(String line) throws IOException {
         process.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
         process.getOutputStream().flush();
-        return readLine();
+        return readResult();
     }
 
-    String readLine() throws IOException {
-        String line = output.readLine();
-        if (line == null) {
-            throw new IOException("the program has exited");
+    /** Returns the next line that is a number, because the libraries log to the same stream. */
+    long readResult() throws IOException {
+        for (String line = output.readLine(); line != null; line = output.readLine()) {
+            if (line.matches("\\d+")) {
+                return Long.parseLong(line);
+            }
         }
-        return line;
+        throw new IOException("the program has exited");
     }
 
     long pid() {

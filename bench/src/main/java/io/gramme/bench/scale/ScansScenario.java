@@ -98,7 +98,9 @@ final class ScansScenario {
         int keys = run.intOption("keys");
         run.report.addPaired(cluster.build, name + ", keys/s", keys / seconds);
         run.report.addPaired(
-                cluster.build, name + ", the node's CPU time per key, us", (cluster.cpuNanos() - cpuBefore) / 1e3 / keys);
+                cluster.build,
+                name + ", the node's CPU time per key, us",
+                (cluster.cpuNanos() - cpuBefore) / 1e3 / keys);
         return seconds;
     }
 }

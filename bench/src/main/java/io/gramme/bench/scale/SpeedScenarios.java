@@ -1,14 +1,11 @@
 package io.gramme.bench.scale;
 
 import io.gramme.testkit.RealNode;
-import io.gramme.testkit.load.Load;
-import io.gramme.testkit.load.PhaseStats;
 import io.gramme.testkit.measure.NodeUsage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
