@@ -112,7 +112,8 @@ public final class Members {
 
     /** Whether the node with this id was a member and has left the ring. */
     public boolean hasDeparted(NodeId id) {
-        return departed.stream().anyMatch(node -> node.id().equals(id));
+        return !departed.isEmpty()
+                && departed.stream().anyMatch(node -> node.id().equals(id));
     }
 
     /** A copy with the given members added or replaced (by index). The next index advances past all of them. */

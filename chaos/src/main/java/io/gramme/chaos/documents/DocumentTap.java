@@ -23,6 +23,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.ring.Key;
 import java.util.HashMap;
@@ -51,7 +52,7 @@ public final class DocumentTap implements MessageTap {
     private final Map<String, KeyRecord> lastSent = new HashMap<>();
 
     private final Set<Object> counted = new HashSet<>();
-    private byte[] lastRecordBytes = {};
+    private ValueBytes lastRecordBytes = ValueBytes.EMPTY;
     private int remainingRaces = MAX_RACES;
 
     /** @param next receives the messages that are not about documents */

@@ -5,6 +5,7 @@ import io.gramme.node.cluster.transport.Message;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Key;
 import java.util.function.Predicate;
 
@@ -12,7 +13,7 @@ import java.util.function.Predicate;
 public final class RecordTap implements MessageTap {
     private final Oracle oracle;
     private final Predicate<Key> ignored;
-    private byte[] lastRecordBytes = {};
+    private ValueBytes lastRecordBytes = ValueBytes.EMPTY;
 
     public RecordTap(Oracle oracle) {
         this(oracle, key -> false);

@@ -20,6 +20,7 @@ import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.StrongBallot;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Key;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,7 +36,7 @@ final class CoverageTap implements MessageTap {
     private final Map<Key, Set<Dot>> isolatedDots = new HashMap<>();
     private final Set<Dot> aliased = new HashSet<>();
     private final Set<StrongBallot> ballots = new HashSet<>();
-    private byte[] lastRecordBytes = {};
+    private ValueBytes lastRecordBytes = ValueBytes.EMPTY;
 
     /** @param storedOnOwner whether some running owner's context covers a record */
     CoverageTap(CoverageCounts coverage, MessageTap next, BiPredicate<Key, KeyRecord> storedOnOwner) {
@@ -101,7 +102,7 @@ final class CoverageTap implements MessageTap {
             return;
         }
         lastRecordBytes = write.record();
-        if (lastRecordBytes.length > WireLimits.MAX_FRAME_BYTES) {
+        if (lastRecordBytes.length() > WireLimits.MAX_FRAME_BYTES) {
             coverage.count(CoverageEvent.LARGE_RECORD_SENT);
         }
         try {

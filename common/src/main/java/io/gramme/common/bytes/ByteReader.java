@@ -47,6 +47,14 @@ public class ByteReader<X extends Exception> {
 
     /** Reads a varint and rejects values above {@code max}. */
     public final long varint(long max) throws X {
+        // Most numbers have one byte, and this part is small enough to be inlined.
+        if (position < end && bytes[position] >= 0 && bytes[position] <= max) {
+            return bytes[position++];
+        }
+        return longVarint(max);
+    }
+
+    private long longVarint(long max) throws X {
         long value = 0;
         int start = position;
         for (int shift = 0; shift < 63; shift += 7) {
@@ -91,11 +99,8 @@ public class ByteReader<X extends Exception> {
 
     public final long fixed64() throws X {
         requireBytes(8);
-        long value = 0;
-        for (int i = 0; i < 8; i++) {
-            value = value << 8 | (bytes[position++] & 0xff);
-        }
-        return value;
+        position += 8;
+        return (long) ByteSink.LONG.get(bytes, position - 8);
     }
 
     /** Skips bytes and returns the array offset of the first, so that the caller can use them without a copy. */

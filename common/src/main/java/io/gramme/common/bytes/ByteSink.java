@@ -1,5 +1,8 @@
 package io.gramme.common.bytes;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -9,6 +12,8 @@ import java.util.function.Consumer;
  * Varints are unsigned, at most 63 bits, and written in their shortest form as little-endian groups of seven bits.
  */
 public final class ByteSink {
+    static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     private byte[] bytes;
     private int size;
     private boolean skipsArrays;
@@ -59,9 +64,8 @@ public final class ByteSink {
 
     public ByteSink fixed64(long value) {
         ensureCapacity(8);
-        for (int shift = 56; shift >= 0; shift -= 8) {
-            bytes[size++] = (byte) (value >>> shift);
-        }
+        LONG.set(bytes, size, value);
+        size += 8;
         return this;
     }
 

@@ -23,12 +23,20 @@ public final class Fields {
         return this;
     }
 
-    /** Compares the last character first, because names of equal length usually differ there. */
+    /** Compares from the end, because many names begin with {@code Gramme-}. Names are ASCII. */
     private static boolean isSameName(String name, String other) {
+        if (name.length() != other.length()) {
+            return false;
+        }
         int last = name.length() - 1;
-        return last == other.length() - 1
-                && (last < 0 || (name.charAt(last) | 0x20) == (other.charAt(last) | 0x20))
-                && name.equalsIgnoreCase(other);
+        while (last >= 0 && toLowerCase(name.charAt(last)) == toLowerCase(other.charAt(last))) {
+            last--;
+        }
+        return last < 0;
+    }
+
+    private static int toLowerCase(char letter) {
+        return letter >= 'A' && letter <= 'Z' ? letter | 0x20 : letter;
     }
 
     /** Replaces all fields with this name. */

@@ -202,7 +202,7 @@ public final class PurgeFixture {
                         0,
                         false,
                         key,
-                        RecordCodec.encode(copy)));
+                        ValueBytes.of(RecordCodec.encode(copy))));
     }
 
     /** Stores a hint on a node for another one. */
@@ -218,7 +218,7 @@ public final class PurgeFixture {
                         2,
                         false,
                         key,
-                        RecordCodec.encode(copy)));
+                        ValueBytes.of(RecordCodec.encode(copy))));
     }
 
     PeerOutcome request(int from, int to, Request request) {

@@ -31,6 +31,7 @@ import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.StrongBallot;
 import io.gramme.node.store.causality.StrongState;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
 import io.gramme.ring.Key;
@@ -187,7 +188,7 @@ public final class StrongNode {
                     0,
                     false,
                     fixture.key,
-                    record);
+                    ValueBytes.of(record));
             Node node = process().node;
             node.control().execute(() -> node.transport(0).request(other.id(), write, 2_000, outcome -> {}));
             fixture.await("the copy is stored", () -> other.hasSamePosition(record()));

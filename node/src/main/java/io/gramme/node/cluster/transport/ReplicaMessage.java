@@ -1,5 +1,6 @@
 package io.gramme.node.cluster.transport;
 
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Key;
 
 /** Messages between a coordinator or background process and the replicas of a partition. */
@@ -21,7 +22,7 @@ public sealed interface ReplicaMessage extends Message {
             int writeQuorum,
             boolean targetMissed,
             Key key,
-            byte[] record)
+            ValueBytes record)
             implements ReplicaMessage, Request {
         public ReplicaWrite {
             WireLimits.checkPartition(partition);

@@ -21,6 +21,7 @@ import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.KeyPage;
 import io.gramme.node.store.storage.KeySpace;
@@ -355,7 +356,7 @@ public final class HintDelivery {
                 0,
                 false,
                 transfer.key(),
-                transfer.record());
+                ValueBytes.of(transfer.record()));
         ports.transport()
                 .request(
                         member.id(),

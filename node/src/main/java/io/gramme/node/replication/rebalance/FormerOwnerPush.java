@@ -11,6 +11,7 @@ import io.gramme.node.cluster.transport.TransferMessage.OfferReply;
 import io.gramme.node.cluster.transport.TransferMessage.PageEntry;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.KeyPage;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Prefetcher.Part;
@@ -119,7 +120,7 @@ final class FormerOwnerPush {
                 0,
                 false,
                 key,
-                record);
+                ValueBytes.of(record));
         owner.sendWithLongTimeout(write, WriteAck.class, ack -> {
             if (ack != null && ack.status().isStored()) {
                 hasUnsyncedWrites |= ack.status() == WriteStatus.STORED && !ack.durable();

@@ -9,6 +9,7 @@ import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.replication.repair.KeyDifferences.Push;
 import io.gramme.node.replication.repair.PartitionContents.Candidate;
 import io.gramme.node.replication.repair.PartitionContents.Interrupted;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.Prefetcher.Part;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -93,7 +94,7 @@ final class PushOperation {
                 0,
                 false,
                 candidate.key(),
-                encoded);
+                ValueBytes.of(encoded));
         exchange.send(write, this::onAck);
     }
 

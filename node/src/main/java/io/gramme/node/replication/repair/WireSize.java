@@ -38,7 +38,7 @@ public final class WireSize {
             return bytes;
         } else if (message instanceof ReplicaWrite write) {
             return OVERHEAD_BYTES
-                    + write.record().length
+                    + write.record().length()
                     + write.key().nameField().length
                     + write.key().bucketField().length;
         }

@@ -122,13 +122,13 @@ public final class EncodedContexts {
 
     /** Signs the whole key with length prefixes, not just its hash, followed by the body. */
     private static byte[] sign(Mac mac, Key key, byte[] body, int length) {
-        mac.update((byte) key.bucketField().length);
-        mac.update(key.bucketField());
-        mac.update((byte) (key.nameField().length >>> 8));
-        mac.update((byte) key.nameField().length);
-        mac.update(key.nameField());
-        mac.update(body, 0, length);
-        return mac.doFinal();
+        // Each update passes through several layers, so there is only one.
+        ByteSink input = new ByteSink(3 + key.fieldBytes() + length)
+                .fixed8(key.bucketField().length)
+                .array(key.bucketField())
+                .fixed16(key.nameField().length)
+                .array(key.nameField());
+        return mac.doFinal(input.slice(body, 0, length).toByteArray());
     }
 
     private static boolean macMatches(byte[] mac, byte[] bytes, int offset) {

@@ -40,7 +40,7 @@ public final class RecordCodec {
     private static final int STRONG_STATE_BYTES = 64;
 
     /** Above this size of its values, a second copy of a record costs more than a second pass. */
-    private static final int MAX_UNMEASURED_BYTES = 1 << 20;
+    private static final int MAX_UNMEASURED_BYTES = 64 << 10;
 
     private static final int MIN_SIBLING_BYTES = 6;
     private static final int MIN_RETIRED_BYTES = 29;
@@ -80,6 +80,10 @@ public final class RecordCodec {
     /** @throws MalformedRecordException for anything but the canonical encoding of a record */
     public static KeyRecord decode(byte[] wire) throws MalformedRecordException {
         return read(new ByteSource(wire, 0));
+    }
+
+    public static KeyRecord decode(ValueBytes wire) throws MalformedRecordException {
+        return decode(wire.array(), wire.offset(), wire.length());
     }
 
     /** Like {@link #decode(byte[])} for part of an array. The decoded values share the array. */

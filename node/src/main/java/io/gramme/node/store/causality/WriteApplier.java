@@ -48,14 +48,19 @@ public final class WriteApplier {
      * @return the outcome to return for the retry, or {@code null} for a new write
      */
     public static @Nullable Duplicate findDuplicate(KeyRecord local, Write write) {
-        RequestTag request = write.request();
+        return findDuplicate(local, write.request(), write.context());
+    }
+
+    /** Like {@link #findDuplicate(KeyRecord, Write)}, for a response that extends another context. */
+    public static @Nullable Duplicate findDuplicate(
+            KeyRecord local, @Nullable RequestTag request, CausalContext context) {
         Dot originalDot = request == null ? null : local.findDot(request);
         if (originalDot == null) {
             return null;
         }
         Sibling live = local.sibling(originalDot);
         CausalContext responseContext =
-                write.context().with(originalDot, live == null ? hlcOf(local, originalDot) : live.hlc());
+                context.with(originalDot, live == null ? hlcOf(local, originalDot) : live.hlc());
         return new Duplicate(local, originalDot, responseContext);
     }
 

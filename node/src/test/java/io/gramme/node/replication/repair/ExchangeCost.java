@@ -103,7 +103,7 @@ final class ExchangeCost {
                     .mapToLong(each -> each.record().length)
                     .sum();
         } else if (message instanceof ReplicaWrite write) {
-            recordBytes += write.record().length;
+            recordBytes += write.record().length();
         }
     }
 

@@ -38,7 +38,7 @@ public final class AuditRoutes implements AdminRoutes {
     }
 
     private void get(HttpExchange exchange) {
-        Query query = new Query(exchange.query(), Set.of("since"));
+        Query query = exchange.parameters(Set.of("since"));
         Long sinceMillis = query.ttlMillis("since", MAX_SINCE_MILLIS);
         if (query.problem() != null) {
             exchange.problem(query.problem());

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.Problem;
-import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.api.http.exchange.RouteTable;
 import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.ClusterEvents.Event;
@@ -71,7 +70,7 @@ public final class EventRoutes implements AdminRoutes {
 
     private static long parseAfter(HttpExchange exchange) {
         String text = exchange.header("Last-Event-ID");
-        text = text == null ? new Query(exchange.query(), Set.of("after")).text("after", null) : text;
+        text = text == null ? exchange.parameters(Set.of("after")).text("after", null) : text;
         if (text == null) {
             return 0;
         }

@@ -144,7 +144,7 @@ public final class PlanRoutes implements AdminRoutes {
     }
 
     private void delete(HttpExchange exchange) {
-        Query query = new Query(exchange.query(), Set.of("cancel"));
+        Query query = exchange.parameters(Set.of("cancel"));
         boolean cancel = query.flag("cancel");
         if (query.problem() != null) {
             exchange.problem(query.problem());
@@ -157,7 +157,7 @@ public final class PlanRoutes implements AdminRoutes {
     }
 
     private void commit(HttpExchange exchange) {
-        Query query = new Query(exchange.query(), Set.of("allowFewer"));
+        Query query = exchange.parameters(Set.of("allowFewer"));
         boolean allowFewer = query.flag("allowFewer");
         String ifMatch = exchange.header(HttpHeaders.IF_MATCH);
         List<String> tags = ifMatch == null ? List.of() : Etags.versions(ifMatch);

@@ -45,7 +45,7 @@ public final class RepairRoutes implements AdminRoutes {
             exchange.problem(Problem.noRing());
             return;
         }
-        Query query = new Query(exchange.query(), PARAMETERS);
+        Query query = exchange.parameters(PARAMETERS);
         Integer partition =
                 query.number("partition", 0, ring.shape().partitions().count() - 1);
         if (query.problem() != null) {

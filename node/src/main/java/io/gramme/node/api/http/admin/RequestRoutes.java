@@ -48,7 +48,7 @@ public final class RequestRoutes implements AdminRoutes {
     }
 
     private void listSlowRequests(HttpExchange exchange) {
-        Query query = new Query(exchange.query(), Set.of("limit"));
+        Query query = exchange.parameters(Set.of("limit"));
         Integer limit = query.number("limit", 1, MAX_LIMIT);
         if (query.problem() != null) {
             exchange.problem(query.problem());
@@ -158,7 +158,7 @@ public final class RequestRoutes implements AdminRoutes {
     }
 
     private static @Nullable TopQuery parseTopQuery(HttpExchange exchange) {
-        Query query = new Query(exchange.query(), Set.of("limit", "by"));
+        Query query = exchange.parameters(Set.of("limit", "by"));
         Integer limit = query.number("limit", 1, MAX_LIMIT);
         String by = String.valueOf(query.text("by", "requests"));
         ToLongFunction<Count> measure = measure(by);
@@ -222,7 +222,7 @@ public final class RequestRoutes implements AdminRoutes {
     }
 
     private void listObjectives(HttpExchange exchange) {
-        Query query = new Query(exchange.query(), Set.of());
+        Query query = exchange.parameters(Set.of());
         if (query.problem() != null) {
             exchange.problem(query.problem());
             return;

@@ -207,7 +207,7 @@ public final class TokenRoutes implements AdminRoutes {
     }
 
     private void revoke(HttpExchange exchange) {
-        Query query = new Query(exchange.query(), Set.of("force"));
+        Query query = exchange.parameters(Set.of("force"));
         boolean force = query.flag("force");
         if (query.problem() != null) {
             exchange.problem(query.problem());

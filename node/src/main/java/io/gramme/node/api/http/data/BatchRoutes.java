@@ -69,8 +69,7 @@ public final class BatchRoutes {
             exchange.methodNotAllowed("POST");
             return;
         }
-        Query query = new Query(exchange.query(), PARAMETERS);
-        services.checkTimeout(query);
+        Query query = exchange.parameters(PARAMETERS);
         exchange.selectEncoding(query);
         String contentType = exchange.header(HttpHeaders.CONTENT_TYPE);
         boolean isJsonLines = contentType != null && contentType.startsWith(JsonLines.TYPE);

@@ -59,13 +59,8 @@ public record DataServices(
 
     /** Returns a read's time budget: its {@code timeout} parameter, or the node's default. */
     int budgetMillis(Query query) {
-        Long timeout = query.millis("timeout", 1, HttpSettings.MAX_TIMEOUT_MILLIS);
+        Long timeout = query.timeoutMillis();
         return timeout == null ? settings.requestTimeoutMillis() : timeout.intValue();
-    }
-
-    /** Records an invalid timeout of a change, whose deadline the gate has derived from it. */
-    void checkTimeout(Query query) {
-        query.millis("timeout", 1, HttpSettings.MAX_TIMEOUT_MILLIS);
     }
 
     /** Returns the maximum value size for a bucket. */

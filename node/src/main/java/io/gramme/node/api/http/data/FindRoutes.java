@@ -83,7 +83,7 @@ public final class FindRoutes {
                     isDropped ? Problem.of(BucketRefusals.dropped()) : IndexRoutes.noSuchIndex(indexes, bucket, name));
             return;
         }
-        Query query = new Query(exchange.query(), PARAMETERS);
+        Query query = exchange.parameters(PARAMETERS);
         exchange.selectEncoding(query);
         FindRequest request = parse(query, index, exchange);
         String condition = encode(query, FindCondition.PARAMETERS);

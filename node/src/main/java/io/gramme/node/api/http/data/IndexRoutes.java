@@ -8,7 +8,6 @@ import io.gramme.node.api.http.exchange.HttpExchange;
 import io.gramme.node.api.http.exchange.Json;
 import io.gramme.node.api.http.exchange.KvPath;
 import io.gramme.node.api.http.exchange.Problem;
-import io.gramme.node.api.http.exchange.Query;
 import io.gramme.node.base.config.GrammeConfig.Permission;
 import io.gramme.node.base.runtime.ScatterGather;
 import io.gramme.node.cluster.buckets.BucketSettings;
@@ -70,7 +69,7 @@ public final class IndexRoutes {
         KvPath path = KvPath.parse(exchange.path(), PATH);
         exchange.setRoute(PATH + (path instanceof KvPath.OfKey ? "{bucket}/{name}" : "{bucket}"), "index");
         boolean isRead = exchange.isHead() || exchange.method().name().equals("GET");
-        Problem unknownParameter = new Query(exchange.query(), Set.of()).problem();
+        Problem unknownParameter = exchange.parameters(Set.of()).problem();
         if (path instanceof KvPath.Invalid invalid) {
             exchange.problem(invalid.problem());
         } else if (unknownParameter != null) {

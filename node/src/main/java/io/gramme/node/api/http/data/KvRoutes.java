@@ -129,7 +129,7 @@ public final class KvRoutes {
 
     private void get(HttpExchange exchange, Key key) {
         exchange.setRoute(routeOf(key), "get");
-        Query query = new Query(exchange.query(), READ_PARAMETERS);
+        Query query = exchange.parameters(READ_PARAMETERS);
         Integer r = query.number("r", 1, DataServices.MAX_QUORUM);
         Integer pr = query.number("pr", 0, DataServices.MAX_QUORUM);
         int budgetMillis = services.budgetMillis(query);

@@ -54,7 +54,7 @@ final class KvWrites {
     }
 
     private void write(HttpExchange exchange, Key key, Set<String> parameters, boolean keyGenerated) {
-        Query query = new Query(exchange.query(), parameters);
+        Query query = exchange.parameters(parameters);
 
         WriteOptions writeOptions = parseOptions(exchange, key, query);
         ValueBodies.read(
@@ -71,7 +71,7 @@ final class KvWrites {
 
     void delete(HttpExchange exchange, Key key) {
         exchange.setRoute(KvRoutes.routeOf(key), "delete");
-        Query query = new Query(exchange.query(), DELETE_PARAMETERS);
+        Query query = exchange.parameters(DELETE_PARAMETERS);
 
         WriteOptions writeOptions = parseOptions(exchange, key, query);
         Problem problem =
@@ -87,7 +87,7 @@ final class KvWrites {
     void patch(HttpExchange exchange, Key key) {
         exchange.setRoute(KvRoutes.routeOf(key), "patch");
         exchange.readBody(services.maxPatchBytes(key), size -> services.patchTooLargeMessage(key, size), body -> {
-            Query query = new Query(exchange.query(), PATCH_PARAMETERS);
+            Query query = exchange.parameters(PATCH_PARAMETERS);
 
             WriteOptions writeOptions = parseOptions(exchange, key, query);
             Problem problem = writeOptions.problem() != null ? writeOptions.problem() : PatchHeaders.validate(exchange);
@@ -178,7 +178,6 @@ final class KvWrites {
     }
 
     private WriteOptions parseOptions(HttpExchange exchange, Key key, Query query) {
-        services.checkTimeout(query);
         exchange.selectEncoding(query);
         ContextHeader context =
                 ContextHeader.of(services.responses().contexts(), key, exchange.header(Headers.CONTEXT));

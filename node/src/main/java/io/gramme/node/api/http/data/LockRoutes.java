@@ -96,7 +96,7 @@ final class LockRoutes {
 
     private void get(HttpExchange exchange, Key key) {
         exchange.setRoute(ROUTE, "get");
-        Query query = new Query(exchange.query(), READ_PARAMETERS);
+        Query query = exchange.parameters(READ_PARAMETERS);
         int budgetMillis = services.budgetMillis(query);
         String queue = Watches.preference(exchange.header("Prefer"), "queue");
         Long ticket = queue == null || queue.isEmpty() ? Long.valueOf(0) : StrongOptions.parseNumber(queue, 1);
@@ -162,7 +162,7 @@ final class LockRoutes {
 
     private void acquire(HttpExchange exchange, Key key) {
         exchange.setRoute(ROUTE, "acquire");
-        Query query = new Query(exchange.query(), ACQUIRE_PARAMETERS);
+        Query query = exchange.parameters(ACQUIRE_PARAMETERS);
         String owner = Objects.requireNonNullElse(query.text("owner", null), "");
         int ownerBytes = owner.getBytes(StandardCharsets.UTF_8).length;
         if (ownerBytes > Leases.MAX_OWNER_BYTES) {
@@ -176,7 +176,7 @@ final class LockRoutes {
 
     private void renew(HttpExchange exchange, Key key) {
         exchange.setRoute(ROUTE, "renew");
-        Query query = new Query(exchange.query(), RENEW_PARAMETERS);
+        Query query = exchange.parameters(RENEW_PARAMETERS);
         long token = parseFencingToken(query, "");
         long ttlMillis = ttlMillis(query);
         change(exchange, key, query, StrongCommand.renew(token, ttlMillis), applied -> {
@@ -186,7 +186,7 @@ final class LockRoutes {
 
     private void release(HttpExchange exchange, Key key) {
         exchange.setRoute(ROUTE, "release");
-        Query query = new Query(exchange.query(), RELEASE_PARAMETERS);
+        Query query = exchange.parameters(RELEASE_PARAMETERS);
         long token =
                 parseFencingToken(query, "; to break a lock without its token, use DELETE /v1/strong/{bucket}/{name}");
         change(exchange, key, query, StrongCommand.release(token), applied -> exchange.empty(204));
@@ -223,7 +223,6 @@ final class LockRoutes {
             Query query,
             StrongCommand command,
             Consumer<StrongResult.Applied> onApplied) {
-        services.checkTimeout(query);
         StrongOptions options = StrongOptions.of(exchange);
         if (options.hasGuards()) {
             query.recordError("If-Match, If-None-Match and Gramme-Fence do not apply to a change of a lock; omit them");

@@ -69,7 +69,7 @@ final class StrongRoutes {
 
     private void get(HttpExchange exchange, Key key) {
         exchange.setRoute(ROUTE, "get");
-        Query query = new Query(exchange.query(), READ_PARAMETERS);
+        Query query = exchange.parameters(READ_PARAMETERS);
         int budgetMillis = services.budgetMillis(query);
         boolean settle = query.flag("settle");
         exchange.selectEncoding(query);
@@ -100,8 +100,7 @@ final class StrongRoutes {
 
     private void put(HttpExchange exchange, Key key) {
         exchange.setRoute(ROUTE, "put");
-        Query query = new Query(exchange.query(), PUT_PARAMETERS);
-        services.checkTimeout(query);
+        Query query = exchange.parameters(PUT_PARAMETERS);
         long ttlMillis = StrongOptions.ttlMillis(query);
         StrongOptions options = StrongOptions.of(exchange);
         Problem problem = query.problem() != null ? query.problem() : options.problem();
@@ -114,8 +113,7 @@ final class StrongRoutes {
 
     private void delete(HttpExchange exchange, Key key) {
         exchange.setRoute(ROUTE, "delete");
-        Query query = new Query(exchange.query(), DELETE_PARAMETERS);
-        services.checkTimeout(query);
+        Query query = exchange.parameters(DELETE_PARAMETERS);
         StrongOptions options = StrongOptions.of(exchange);
         if (!StrongCalls.rejectIfInvalid(exchange, query.problem(), options.problem())) {
             change(exchange, key, StrongCommand.DELETE, options);
@@ -124,8 +122,7 @@ final class StrongRoutes {
 
     private void add(HttpExchange exchange, Key key) {
         exchange.setRoute(ROUTE, "add");
-        Query query = new Query(exchange.query(), ADD_PARAMETERS);
-        services.checkTimeout(query);
+        Query query = exchange.parameters(ADD_PARAMETERS);
         long ttlMillis = StrongOptions.ttlMillis(query);
         if (!query.has("add")) {
             query.recordError(

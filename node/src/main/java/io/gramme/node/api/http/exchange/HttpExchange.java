@@ -19,6 +19,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -43,6 +44,7 @@ public final class HttpExchange {
     private ExchangeObserver observer = NO_OBSERVER;
     private Epoch epoch = Epoch.NONE;
     private @Nullable String query;
+    private @Nullable Query parsedQuery;
     private boolean responded;
     private boolean streamRecorded;
     private ValueEncoding encoding = ValueEncoding.AUTO;
@@ -257,6 +259,20 @@ public final class HttpExchange {
 
     public void query(@Nullable String remainingQuery) {
         query = remainingQuery;
+        parsedQuery = null;
+    }
+
+    /** Returns the query for a route that accepts these names. */
+    public Query parameters(Set<String> allowedNames) {
+        return parsedQuery().allowing(allowedNames);
+    }
+
+    /** The query before any route has checked its names. */
+    Query parsedQuery() {
+        if (parsedQuery == null) {
+            parsedQuery = new Query(query);
+        }
+        return parsedQuery;
     }
 
     @Nullable

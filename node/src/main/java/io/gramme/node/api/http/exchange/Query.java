@@ -17,8 +17,9 @@ public final class Query {
     private static final byte[] EMPTY = {};
     private static final String REGIONS = "regions";
 
-    private final Map<String, String> values = new LinkedHashMap<>();
-    private final Set<String> binaryNames;
+    /** The decoded values by name. Nothing modifies this map or the next after parsing, so views share them. */
+    private final Map<String, String> values;
+
     private final Map<String, byte[]> bytes;
     private @Nullable Problem problem;
 
@@ -27,50 +28,73 @@ public final class Query {
      *
      * @param raw the text after the question mark, or {@code null}
      * @param allowedNames the parameter names that the route accepts
+     * @param binaryNames the names of the parameters that accept arbitrary bytes, not only UTF-8
      */
-    public Query(@Nullable String raw, Set<String> allowedNames) {
-        this(raw, allowedNames, Set.of());
+    public Query(@Nullable String raw, Set<String> allowedNames, Set<String> binaryNames) {
+        this(new LinkedHashMap<>(), new HashMap<>());
+        parse(raw, binaryNames);
+        checkNames(allowedNames);
     }
 
-    /** @param binaryNames the names of the parameters that accept arbitrary bytes, not only UTF-8 */
-    public Query(@Nullable String raw, Set<String> allowedNames, Set<String> binaryNames) {
-        this.binaryNames = binaryNames;
-        this.bytes = binaryNames.isEmpty() ? Map.of() : new HashMap<>();
-        if (raw == null || raw.isEmpty()) {
-            return;
-        }
-        for (String pair : raw.split("&", -1)) {
-            if (!pair.isEmpty()) {
-                add(pair, allowedNames);
-            }
-        }
+    /** Parses a raw query whose route is not known yet; see {@link #allowing}. */
+    Query(@Nullable String raw) {
+        this(new LinkedHashMap<>(), Map.of());
+        parse(raw, Set.of());
     }
 
     /** Wraps parameters that are already decoded, such as the members of a batch operation. */
     public Query(Map<String, String> decoded) {
-        this.binaryNames = Set.of();
-        this.bytes = Map.of();
-        values.putAll(decoded);
+        this(decoded, Map.of());
     }
 
-    private void add(String pair, Set<String> allowedNames) {
+    private Query(Map<String, String> values, Map<String, byte[]> bytes) {
+        this.values = values;
+        this.bytes = bytes;
+    }
+
+    /** Returns a view for a route that accepts these names. The errors that it records remain its own. */
+    Query allowing(Set<String> allowedNames) {
+        Query view = new Query(values, bytes);
+        view.problem = problem;
+        view.checkNames(allowedNames);
+        return view;
+    }
+
+    private void parse(@Nullable String raw, Set<String> binaryNames) {
+        for (int from = 0; raw != null && from < raw.length(); ) {
+            int end = raw.indexOf('&', from);
+            String pair = raw.substring(from, end < 0 ? raw.length() : end);
+            if (!pair.isEmpty()) {
+                add(pair, binaryNames);
+            }
+            from += pair.length() + 1;
+        }
+    }
+
+    private void checkNames(Set<String> allowedNames) {
+        for (String name : values.keySet()) {
+            if (problem == null && !allowedNames.contains(name)) {
+                recordError(
+                        name.equals(REGIONS)
+                                ? "the parameter regions does not apply to this route; only a read or write of one plain"
+                                        + " key, item or document takes it"
+                                : "unknown parameter " + name + "; this route takes "
+                                        + String.join(", ", new TreeSet<>(allowedNames)));
+            }
+        }
+    }
+
+    private void add(String pair, Set<String> binaryNames) {
         int equals = pair.indexOf('=');
         String name = decodeText(equals < 0 ? pair : pair.substring(0, equals));
         String rawValue = equals < 0 ? "" : pair.substring(equals + 1);
-        if (name != null && binaryNames.contains(name) && allowedNames.contains(name)) {
+        if (name != null && binaryNames.contains(name)) {
             addBytes(name, rawValue);
             return;
         }
         String value = decodeText(rawValue);
         if (name == null || value == null) {
             recordError("the query has a malformed percent-escape or is not valid UTF-8");
-        } else if (name.equals(REGIONS) && !allowedNames.contains(name)) {
-            recordError(
-                    "the parameter regions does not apply to this route; only a read or write of one plain key, item or"
-                            + " document takes it");
-        } else if (!allowedNames.contains(name)) {
-            recordError("unknown parameter " + name + "; this route takes "
-                    + String.join(", ", new TreeSet<>(allowedNames)));
         } else if (values.put(name, value) != null) {
             recordError("parameter " + name + " is given twice");
         }
@@ -205,6 +229,11 @@ public final class Query {
             return null;
         }
         return millis;
+    }
+
+    /** Returns the parameter {@code timeout}, like {@link #millis}. */
+    public @Nullable Long timeoutMillis() {
+        return millis("timeout", 1, HttpSettings.MAX_TIMEOUT_MILLIS);
     }
 
     /**

@@ -9,7 +9,6 @@ import io.gramme.node.base.runtime.Timers;
 import io.gramme.node.cluster.buckets.BucketViews;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.ring.Key;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +25,6 @@ public final class RequestGate {
     static final int BODY_COPIES = 3;
 
     private static final long CLOSE_WAIT_MILLIS = 2;
-    private static final Set<String> TIMEOUT = Set.of("timeout");
 
     private final Ports ports;
     private final HttpSettings settings;
@@ -88,8 +86,8 @@ public final class RequestGate {
                     "Gramme-Start-By is " + startBy + "; use milliseconds since 1970, as in Gramme-Time"));
             return;
         }
-        // The route reports an invalid timeout.
-        Long timeoutMillis = new Query(exchange.query(), TIMEOUT).millis("timeout", 1, HttpSettings.MAX_TIMEOUT_MILLIS);
+        // An invalid timeout stays recorded in the query, whose problem the route reports.
+        Long timeoutMillis = exchange.parsedQuery().timeoutMillis();
         Ticket ticket = new Ticket(
                 exchange,
                 kind,

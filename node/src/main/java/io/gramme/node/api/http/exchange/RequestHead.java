@@ -68,7 +68,7 @@ public final class RequestHead {
             return Problem.of(501, "unsupported-header", "Transfer-Encoding: only chunked is supported");
         }
         Problem hostProblem = checkHost(headers.getAll(HttpHeaderNames.HOST), request.protocolVersion());
-        String repeated = hostProblem == null && hasRepeatedHeaders(headers) ? combineRepeated(headers) : null;
+        String repeated = hostProblem == null ? combineRepeated(headers) : null;
         if (hostProblem != null || repeated != null) {
             return hostProblem != null ? hostProblem : malformed(repeated + " is given twice");
         }
@@ -109,16 +109,6 @@ public final class RequestHead {
             }
         }
         return null;
-    }
-
-    private static boolean hasRepeatedHeaders(HttpHeaders headers) {
-        Set<String> names = new HashSet<>();
-        for (Map.Entry<String, String> header : headers) {
-            if (!names.add(header.getKey().toLowerCase(Locale.ROOT))) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Combines repeated headers. Returns the name of a repeated single-valued header, or {@code null}. */

@@ -14,6 +14,7 @@ import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteStatus;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.WireLimits;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 
@@ -33,7 +34,9 @@ final class ReplicaWire {
         output.writeVarInt(write.writeQuorum(), true);
         output.writeBoolean(write.targetMissed());
         BoundedInput.writeKey(output, write.key());
-        BoundedInput.writeBytes(output, write.record());
+        output.writeVarInt(write.record().length(), true);
+        output.writeBytes(
+                write.record().array(), write.record().offset(), write.record().length());
         BoundedInput.writeReplicaSetAge(output, write.replicaSetVersion());
     }
 
@@ -45,7 +48,7 @@ final class ReplicaWire {
         int writeQuorum = input.readVarInt(true);
         boolean targetMissed = BoundedInput.readFlag(input);
         Key key = BoundedInput.readKey(input);
-        byte[] record = BoundedInput.readBody(input);
+        ValueBytes record = ValueBytes.of(BoundedInput.readBody(input));
         ReplicaSetVersion setVersion = BoundedInput.readReplicaSetVersion(input, ring);
         return new ReplicaWrite(partition, setVersion, kind, hintedFor, writeQuorum, targetMissed, key, record);
     }

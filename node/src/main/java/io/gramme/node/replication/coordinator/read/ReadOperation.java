@@ -34,6 +34,7 @@ import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Storage;
@@ -344,7 +345,7 @@ public final class ReadOperation implements RequestTimer.Timed {
                     0,
                     false,
                     key,
-                    encodeCached(repair.merged()));
+                    ValueBytes.of(encodeCached(repair.merged())));
             RequestTimeline.PendingReplicaRequest timing = startTiming(ReplicaAction.REPAIR, repair.node());
             shard.send(
                     route,

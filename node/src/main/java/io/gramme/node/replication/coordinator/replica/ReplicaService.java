@@ -200,7 +200,7 @@ public final class ReplicaService {
             serveWrite(write, responder);
         } else if (!shard.refuseIfDiskIsBehind(responder)) {
             shard.prefetcher()
-                    .whenCached(write.key(), Part.RECORD, write.record().length, () -> serveWrite(write, responder));
+                    .whenCached(write.key(), Part.RECORD, write.record().length(), () -> serveWrite(write, responder));
         }
     }
 

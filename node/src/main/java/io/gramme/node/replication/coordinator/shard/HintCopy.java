@@ -5,6 +5,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.ReplicaUse;
 import io.gramme.node.store.storage.Storage;
@@ -75,10 +76,10 @@ final class HintCopy implements LocalCopy {
     }
 
     @Override
-    public byte[] store(Reservation reservation, StoredRecord coordinated, OnDurable onDurable) {
+    public ValueBytes store(Reservation reservation, StoredRecord coordinated, OnDurable onDurable) {
         shard.ports.metrics().coordinatedByFallback();
         hints.store(reservation, key, coordinated, recipients, onDurable);
-        return RecordCodec.encode(coordinated.record());
+        return ValueBytes.of(RecordCodec.encode(coordinated.record()));
     }
 
     @Override

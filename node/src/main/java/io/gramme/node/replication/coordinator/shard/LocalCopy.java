@@ -3,6 +3,7 @@ package io.gramme.node.replication.coordinator.shard;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
@@ -36,7 +37,7 @@ public interface LocalCopy {
      *
      * @return the encoded record to send to the other replicas
      */
-    byte[] store(Reservation reservation, StoredRecord coordinated, OnDurable onDurable);
+    ValueBytes store(Reservation reservation, StoredRecord coordinated, OnDurable onDurable);
 
     /**
      * Merges a record into the copy.

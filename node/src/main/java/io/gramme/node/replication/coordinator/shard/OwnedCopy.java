@@ -5,6 +5,7 @@ import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.LedgerRead;
@@ -98,16 +99,16 @@ final class OwnedCopy implements LocalCopy {
     }
 
     @Override
-    public byte[] store(Reservation reservation, StoredRecord coordinated, OnDurable onDurable) {
+    public ValueBytes store(Reservation reservation, StoredRecord coordinated, OnDurable onDurable) {
         Storage.Entry entry = store.records().entryOf(coordinated);
         store.records().store(reservation, ChangeCause.CLIENT, key, entry, onDurable);
         return wireOf(entry);
     }
 
     /** Returns the stored bytes without the actor marker. */
-    private static byte[] wireOf(Storage.Entry entry) {
+    private static ValueBytes wireOf(Storage.Entry entry) {
         try {
-            return RecordCodec.wireFormOf(entry.payload()).toByteArray();
+            return RecordCodec.wireFormOf(entry.payload());
         } catch (MalformedRecordException e) {
             throw new IllegalStateException("cannot decode a record that was just encoded", e);
         }

@@ -14,6 +14,7 @@ import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +78,7 @@ final class ClientVersion implements Replication.Subject {
 
     /** Relays under the newest ring, because a region may have been added while the write was reading a quorum. */
     @Override
-    public void onRoute(Route route, byte[] wire) {
+    public void onRoute(Route route, ValueBytes wire) {
         Ring newest = shard().ports.views().current().ring();
         if (relayed == null && newest != null && newest.regions().isMultiRegion()) {
             relayed = new RelayedWrite(write.relays(), write.request(), write.regions(), write.deadlineNanos());
@@ -86,7 +87,7 @@ final class ClientVersion implements Replication.Subject {
             boolean outdated = newest != null && newest.epoch().isAfter(route.epoch());
             relayed.send(
                     outdated ? Invariants.checkNotNull(shard().route(route.partition()), "a ring is known") : route,
-                    wire);
+                    wire.toByteArray());
         }
     }
 

@@ -27,6 +27,7 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LocalWriteResult;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.ring.Key;
@@ -54,7 +55,7 @@ final class Replication implements RequestTimer.Timed {
     private final Set<Integer> staleRingReplicas = new TreeSet<>();
 
     private Round round;
-    private byte[] encoded = {};
+    private ValueBytes encoded = ValueBytes.EMPTY;
     private @Nullable Durability localDurability;
     /** Whether the local copy rejected the record. */
     private boolean locallyRefused;
@@ -89,7 +90,7 @@ final class Replication implements RequestTimer.Timed {
         long deadlineNanos();
 
         /** Called before the encoded record is sent under a ring version, and again for each newer one. */
-        default void onRoute(Route route, byte[] encoded) {}
+        default void onRoute(Route route, ValueBytes encoded) {}
 
         /** Called once, when W is reached or missed. */
         void onQuorum(QuorumResult result, Round round);
@@ -130,7 +131,7 @@ final class Replication implements RequestTimer.Timed {
     /** Replicates a record as it is, and merges it into the local copy. */
     static void replicateRecord(Subject subject, ConsistencyLevel level, Round round, byte[] encoded) {
         Replication replication = new Replication(subject, level, round);
-        replication.encoded = encoded;
+        replication.encoded = ValueBytes.of(encoded);
         replication.send();
         replication.mergeIntoLocalCopy();
     }
@@ -361,7 +362,7 @@ final class Replication implements RequestTimer.Timed {
             memory.release();
         } else if (!finished && memory == null && round.core.hasResponded()) {
             memory = shard.ports.memory().hold(MemoryPool.RECORDS);
-            memory.add(2L * encoded.length);
+            memory.add(2L * encoded.length());
         }
         if (finished && !staleRingReplicas.isEmpty()) {
             storeHintForStaleRing();

@@ -46,8 +46,6 @@ final class VersionAssigner {
     private final WriteRequest request;
     private final BucketSettings bucket;
     private final LocalCopy copy;
-    /** Cached, because it hashes the whole value. */
-    private @Nullable RequestTag tag;
 
     VersionAssigner(ClientWrite write, Route route, LocalCopy copy) {
         this.shard = write.shard();
@@ -87,11 +85,11 @@ final class VersionAssigner {
         long wallMillis = shard.ports.clock().wallMillis();
         KeyRecord local = base.record();
         CausalContext context = request.context() != null ? request.context() : quorumContext;
-        Write write = toWrite(local, context == null ? CausalContext.EMPTY : context, wallMillis);
-        // Check retries with the client's own context: the retry's quorum read may differ from the first attempt's.
         CausalContext requestContext = request.context();
         CausalContext clientContext = requestContext == null ? CausalContext.EMPTY : requestContext;
-        LocalWriteResult.Duplicate retry = WriteApplier.findDuplicate(local, toWrite(local, clientContext, wallMillis));
+        Write write = toWrite(local, context == null ? CausalContext.EMPTY : context, wallMillis);
+        // Check retries with the client's own context: the retry's quorum read may differ from the first attempt's.
+        LocalWriteResult.Duplicate retry = WriteApplier.findDuplicate(local, write.request(), clientContext);
         if (retry != null) {
             return new AlreadyApplied(retry);
         }
@@ -176,13 +174,10 @@ final class VersionAssigner {
             content = content.expiringAt(expiryMillis);
         }
         RequestId id = request.id();
-        if (tag == null && id != null) {
-            tag = RequestTag.of(id, content);
-        }
         return new Write(
                 content,
                 context,
-                tag,
+                id == null ? null : RequestTag.of(id, content),
                 Shard.siblingsModeOf(bucket, local),
                 request.options().scaleLimit(WriteApplier.MAX_SIBLINGS),
                 shard.settings.maxWrittenBytes(request.options()));

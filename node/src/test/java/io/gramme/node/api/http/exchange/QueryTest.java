@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class QueryTest {
     private static Query query(String raw) {
-        return new Query(raw, Set.of("r", "timeout", "force"));
+        return new Query(raw).allowing(Set.of("r", "timeout", "force"));
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.ReplicaMessage;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.WireLimits;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import java.io.IOException;
@@ -134,11 +135,18 @@ class KryoCodecTest {
             assertThat(codec.decode(bytes, 0, bytes.length)).isEqualTo(message);
         }
         byte[] bytes = codec.encode(new ReplicaMessage.ReplicaWrite(
-                7, setVersion, ReplicaMessage.WriteKind.FOREGROUND, new int[0], 0, false, key, new byte[] {1, 2}));
+                7,
+                setVersion,
+                ReplicaMessage.WriteKind.FOREGROUND,
+                new int[0],
+                0,
+                false,
+                key,
+                ValueBytes.of(new byte[] {1, 2})));
         Message decoded = codec.decode(bytes, 0, bytes.length);
         assertThat(decoded).isInstanceOfSatisfying(ReplicaMessage.ReplicaWrite.class, write -> {
             assertThat(write.replicaSetVersion()).isEqualTo(setVersion);
-            assertThat(write.record()).containsExactly(1, 2);
+            assertThat(write.record().toByteArray()).containsExactly(1, 2);
         });
     }
 

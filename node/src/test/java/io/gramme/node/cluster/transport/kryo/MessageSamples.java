@@ -89,6 +89,7 @@ import io.gramme.node.cluster.transport.WatchMessage;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.StrongBallot;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import io.gramme.ring.NodeId;
@@ -110,7 +111,7 @@ final class MessageSamples {
                     2,
                     true,
                     Key.of("carts", "anna"),
-                    bytes("record")),
+                    ValueBytes.of(bytes("record"))),
             new WriteAck(WriteStatus.STORED, true),
             new ReplicaRead(4095, ReplicaSetVersion.exactly(new Epoch(1, 1)), ReadMode.DIGEST, Key.of("b", "k")),
             new ReadRecord(new int[] {}, bytes("record")),

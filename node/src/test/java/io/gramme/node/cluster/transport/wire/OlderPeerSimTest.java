@@ -9,6 +9,7 @@ import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.wire.SimPeers.Peer;
+import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Epoch;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ class OlderPeerSimTest {
                 0,
                 false,
                 Key.of("b", "k"),
-                new byte[20 << 20]);
+                ValueBytes.of(new byte[20 << 20]));
         List<PeerOutcome> outcomes = new ArrayList<>();
 
         sender.executor.execute(() -> sender.transport.shard(0).request(SimPeers.id(2), large, 2_000, outcomes::add));
