@@ -19,10 +19,6 @@ public final class DecoderCache {
     /** A decoder with a count of its users, of which the cache is one. */
     static final class Lease implements AutoCloseable {
         final BlockCodec.Decoder decoder;
-
-        /** The segment's blocks that held the last small read. The record after it usually begins in them. */
-        volatile PackedSegment.@Nullable Blocks lastBlocks;
-
         private final AtomicInteger users = new AtomicInteger(1);
 
         private Lease(BlockCodec.Decoder decoder) {

@@ -33,14 +33,6 @@ public final class PackedSegment implements Files.ReadFile {
         }
     }
 
-    /** Decompressed blocks, and their position in the original segment. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared or modified
-    record Blocks(long position, byte[] bytes) {
-        boolean contains(long other) {
-            return other >= position && other < position + bytes.length;
-        }
-    }
-
     /** Reads through one copy of the table or the dictionary. */
     @FunctionalInterface
     private interface CopyReader {
@@ -127,20 +119,14 @@ public final class PackedSegment implements Files.ReadFile {
         if (position >= end) {
             return 0;
         }
-        // Scrubs read more at once, so they always verify the disk.
-        boolean isSmall = end - position <= BLOCK_BYTES;
         try (DecoderCache.Lease lease = decoders.acquire(this)) {
             for (long next = position; next < end; ) {
-                Blocks blocks = isSmall ? lease.lastBlocks : null;
-                if (blocks == null || !blocks.contains(next)) {
-                    int first = blockAt(next);
-                    int count = Math.min(BLOCKS_PER_READ, blockAt(end - 1) - first + 1);
-                    blocks = new Blocks((long) first * BLOCK_BYTES, readBlocks(first, count, lease.decoder, isLoad));
-                    lease.lastBlocks = isSmall ? blocks : null;
-                }
-                int offset = (int) (next - blocks.position);
-                int length = (int) Math.min(blocks.bytes.length - offset, end - next);
-                into.put(blocks.bytes, offset, length);
+                int first = blockAt(next);
+                int count = Math.min(BLOCKS_PER_READ, blockAt(end - 1) - first + 1);
+                byte[] bytes = readBlocks(first, count, lease.decoder, isLoad);
+                int offset = (int) (next % BLOCK_BYTES);
+                int length = (int) Math.min(bytes.length - offset, end - next);
+                into.put(bytes, offset, length);
                 next += length;
             }
         }

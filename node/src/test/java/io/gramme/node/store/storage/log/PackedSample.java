@@ -68,7 +68,6 @@ record PackedSample(byte[] original, byte[] packed, PackedLayout layout) {
     /** The real codec, with a count of the decoders that hold native memory. */
     static final class CountingCodec implements BlockCodec {
         final AtomicInteger openDecoders = new AtomicInteger();
-        final AtomicInteger decodedBlocks = new AtomicInteger();
         private final BlockCodec codec;
 
         CountingCodec() throws IOException {
@@ -92,7 +91,6 @@ record PackedSample(byte[] original, byte[] packed, PackedLayout layout) {
             return new Decoder() {
                 @Override
                 public boolean decode(ByteBuffer input, ByteBuffer block) {
-                    decodedBlocks.incrementAndGet();
                     return decoder.decode(input, block);
                 }
 

@@ -81,18 +81,6 @@ class PackedSegmentTest {
     }
 
     @Test
-    void recordsThatAreReadInTheOrderOfTheLogDecompressEachBlockOnce() throws IOException {
-        try (Files.ReadFile file = PackedSample.open(sample.packed(), decoders)) {
-            for (int position = 0; position + 316 <= file.size(); position += 300) {
-                // A reader does not know whether a frame was moved, so it reads a few bytes of the next one.
-                assertThat(file.load(position, 316)).isEqualTo(sample.original(position, 316));
-            }
-        }
-
-        assertThat(codec.decodedBlocks.get()).isBetween(BLOCKS / 2, BLOCKS + 2);
-    }
-
-    @Test
     void oneDamagedCopyOfTheHeaderDictionaryOrTableLosesNothing() throws IOException {
         int dictionaryBytes = sample.layout().dictionaryBytes();
         int tableBytes = sample.layout().tableBytes();
