@@ -37,8 +37,9 @@ final class BackupAgent implements AutoCloseable {
     /** Starts the agent with backups switched off. */
     BackupAgent(MeasuredCluster cluster) throws IOException {
         this.cluster = cluster;
-        this.store =
-                Files.createTempDirectory(cluster.nodes.directory(), "store").toRealPath();
+        // A later agent must find the same store, because it refuses an empty one that the cluster already names.
+        this.store = Files.createDirectories(cluster.nodes.directory().resolve("store"))
+                .toRealPath();
         this.cli = cluster.cli();
         if (!Files.exists(cli.directory().resolve("backup.key"))) {
             cli.run("backup create-key backup.key");
