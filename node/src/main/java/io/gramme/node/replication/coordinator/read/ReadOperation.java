@@ -1,7 +1,5 @@
 package io.gramme.node.replication.coordinator.read;
 
-import io.gramme.node.base.admission.MemoryBudget;
-import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
@@ -11,9 +9,6 @@ import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadMode;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
-import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
-import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
-import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -34,11 +29,6 @@ import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
-import io.gramme.node.store.causality.ValueBytes;
-import io.gramme.node.store.storage.ChangeCause;
-import io.gramme.node.store.storage.KeySpace;
-import io.gramme.node.store.storage.Storage;
-import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.ring.Key;
 import java.util.List;
 import java.util.function.Consumer;
@@ -46,10 +36,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One read in flight. Turns the effects of its {@link ReadCore} into messages and local lookups. It outlives the
- * client's response until every replica has replied and read repair has finished. Confined to the shard's event loop.
+ * client's response until every replica has replied and its {@link ReadRepair} has finished. Confined to the shard's event loop.
  */
 public final class ReadOperation implements RequestTimer.Timed {
-    private static final int[] NO_HINTED_OWNERS = {};
     /** Time reserved for a replica's response to arrive before the request's deadline. */
     private static final int MARGIN_MILLIS = 20;
 
@@ -59,41 +48,41 @@ public final class ReadOperation implements RequestTimer.Timed {
     private final Shard shard;
     private final Route route;
     private final Key key;
-    private final boolean consistent;
     private final long hedgeDeadlineNanos;
     private final long slowDeadlineNanos;
     private final long deadlineNanos;
     private final Query query;
     private ReadCore core;
     private Consumer<QuorumRead> onRead;
+    private State state = State.RUNNING;
+    private ReadMemory memory = ReadMemory.UNCOUNTED;
     private boolean ownersSlow;
     /** The version hash of the local record if this node is an owner, otherwise 0. */
     private long localHash;
 
     private @Nullable KeyRecord localRecord;
 
-    private @Nullable String requestId;
-    private @Nullable MemoryHold memory;
-
-    /** Whether the read was restarted, refused or cut short, so that this operation ignores all further events. */
-    private boolean abandoned;
-
     /** A read that leaves out owners queries them only on a sign of trouble, so it would bias the measurement. */
     private boolean measured;
 
     private @Nullable LateReplies lateReplies;
-    private boolean awaitsRing;
-    private boolean repairAdmitted;
-    private boolean repairRefused;
-    private @Nullable KeyRecord encodedRecord;
-    private byte @Nullable [] encodedBytes;
+    /** Created for the first stale owner. */
+    private @Nullable ReadRepair repair;
+
+    /** The states follow each other in this order. The core knows whether the client has its response. */
+    private enum State {
+        RUNNING,
+        /** A replica has reported a newer ring. The read restarts with it, unless the others decide it first. */
+        AWAITING_RING,
+        /** The read was restarted, refused or cut short, so this operation ignores all further events. */
+        ABANDONED
+    }
 
     public ReadOperation(Shard shard, Route route, Query query, Consumer<QuorumRead> onRead) {
         this.shard = shard;
         this.route = route;
         this.query = query;
         this.key = query.key();
-        this.consistent = query.options().consistent();
         this.onRead = onRead;
         ShardStore store = shard.store();
         ReadCore.Options options =
@@ -125,41 +114,29 @@ public final class ReadOperation implements RequestTimer.Timed {
         PreferenceList preferences = route.preferences();
         boolean isOwner =
                 preferences.current().contains(node) || preferences.target().contains(node);
-        return startTiming(isOwner ? ReplicaAction.READ : ReplicaAction.READ_HINT, node);
-    }
-
-    private RequestTimeline.PendingReplicaRequest startTiming(ReplicaAction action, int node) {
+        ReplicaAction action = isOwner ? ReplicaAction.READ : ReplicaAction.READ_HINT;
         return query.phases().startRequest(action, route.view().name(node), shard.nowNanos());
     }
 
     /** Counts the records in the node's memory for reads, and fails the read if that is full. Call before the start. */
     public ReadOperation chargedTo(@Nullable String clientRequestId) {
-        requestId = clientRequestId;
-        memory = clientRequestId == null ? null : shard.holdResults(clientRequestId, key.bucket());
+        if (clientRequestId != null) {
+            memory = new ReadMemory(clientRequestId, shard.holdResults(clientRequestId, key.bucket()));
+        }
         return this;
-    }
-
-    /** Consults only the index, because loading values to refuse them would stall the event loop. */
-    private boolean isKnownNotToFit() {
-        ShardStore store = shard.store();
-        return memory != null
-                && store != null
-                && !memory.hasRoom()
-                && store.records().storage().header(KeySpace.LIVE, key) instanceof Storage.HeaderFound found
-                && found.payloadBytes() > MemoryBudget.SMALL_BYTES;
     }
 
     /** Returns {@code false} after failing the read, if there is no room for the record. */
     private boolean tryKeep(KeyRecord record) {
-        if (memory == null || abandoned) {
-            return !abandoned;
-        } else if (core.hasResponded() || repairAdmitted) {
-            memory.add(record.valueBytes());
-        } else if (!memory.tryAdd(record.valueBytes())) {
-            abandoned = true;
+        if (state != State.ABANDONED && !memory.tryAdd(record, core.hasResponded() || isRepairing())) {
+            state = State.ABANDONED;
             onRead.accept(new QuorumRead.Failed(RequestFailure.readMemoryFull(shard.ports.memory())));
         }
-        return !abandoned;
+        return state != State.ABANDONED;
+    }
+
+    private boolean isRepairing() {
+        return repair != null && repair.holdsSlot();
     }
 
     /** Starts a read that queries all owners. */
@@ -174,11 +151,13 @@ public final class ReadOperation implements RequestTimer.Timed {
             failQuorum(refusal, null);
             return;
         }
-        if (isKnownNotToFit()) {
+        if (memory.isKnownNotToFit(shard.store(), key)) {
             onRead.accept(new QuorumRead.Failed(RequestFailure.readMemoryFull(shard.ports.memory())));
             return;
         }
-        measured = requestId != null && spareSlots == 0 && !query.options().durable();
+        measured = memory.requestId() != null
+                && spareSlots == 0
+                && !query.options().durable();
         shard.timer.add(this);
         List<ReadEffect> effects = core.start(spareSlots);
         ReadEffect localQuery = null;
@@ -193,30 +172,32 @@ public final class ReadOperation implements RequestTimer.Timed {
             apply(localQuery);
         }
         for (ReadEffect effect : effects) {
-            if (effect != localQuery && !abandoned) {
+            if (effect != localQuery && state != State.ABANDONED) {
                 apply(effect);
             }
         }
     }
 
     private void apply(List<ReadEffect> effects) {
-        if (abandoned) {
+        if (state == State.ABANDONED) {
             return;
         }
-        for (int i = 0; i < effects.size() && !abandoned; i++) {
+        for (int i = 0; i < effects.size() && state != State.ABANDONED; i++) {
             apply(effects.get(i));
         }
-        if (repairAdmitted && core.hasResponded() && core.isSettled()) {
-            repairAdmitted = false;
-            shard.endRepair(key);
+        if (repair != null && repair.holdsSlot() && core.hasResponded() && core.isSettled()) {
+            repair.releaseSlot();
         }
     }
 
     private void apply(ReadEffect effect) {
         if (effect instanceof QueryReplica replicaQuery) {
             query(replicaQuery);
-        } else if (effect instanceof Repair repair) {
-            repair(repair);
+        } else if (effect instanceof Repair stale) {
+            if (repair == null) {
+                repair = new ReadRepair(shard, route, query, (node, stored) -> apply(core.onRepaired(node, stored)));
+            }
+            repair.start(stale, budgetMillis());
         } else if (effect instanceof Respond respond) {
             shard.contain(key, () -> respond(respond));
         }
@@ -252,22 +233,22 @@ public final class ReadOperation implements RequestTimer.Timed {
 
     /** Waits for the newer ring that a replica reported, then restarts the read unless it has completed. */
     private boolean awaitRing() {
-        if (!awaitsRing && !core.hasResponded()) {
-            awaitsRing = shard.awaitRing(route.epoch(), this::restart);
+        if (state == State.RUNNING && !core.hasResponded() && shard.awaitRing(route.epoch(), this::restart)) {
+            state = State.AWAITING_RING;
         }
-        return awaitsRing && !core.hasResponded();
+        return state == State.AWAITING_RING && !core.hasResponded();
     }
 
     private void restart() {
         long remainingMillis = (deadlineNanos - shard.nowNanos()) / 1_000_000;
         Route newRoute = shard.route(key);
-        if (!abandoned && !core.hasResponded() && remainingMillis > 0 && newRoute != null) {
-            abandoned = true;
+        if (state != State.ABANDONED && !core.hasResponded() && remainingMillis > 0 && newRoute != null) {
+            state = State.ABANDONED;
             Query retry = new Query(key, query.level(), query.options(), (int) remainingMillis, query.phases());
             RequestFailure refusal = ServingCheck.refusalToContinue(newRoute.ring());
             if (refusal == null) {
                 new ReadOperation(shard, newRoute, retry, onRead)
-                        .chargedTo(requestId)
+                        .chargedTo(memory.requestId())
                         .start();
             } else {
                 onRead.accept(new QuorumRead.Failed(refusal));
@@ -331,101 +312,6 @@ public final class ReadOperation implements RequestTimer.Timed {
         }
     }
 
-    private void repair(Repair repair) {
-        if (repair.merged().valueBytes() > shard.settings.maxRecordBytes() || (!consistent && !admitRepair())) {
-            apply(core.onRepaired(repair.node(), false));
-        } else if (repair.node() == route.preferences().self()) {
-            repairLocally(repair);
-        } else {
-            ReplicaWrite write = new ReplicaWrite(
-                    route.partition(),
-                    route.replicaSetVersion(),
-                    WriteKind.READ_REPAIR,
-                    NO_HINTED_OWNERS,
-                    0,
-                    false,
-                    key,
-                    ValueBytes.of(encodeCached(repair.merged())));
-            RequestTimeline.PendingReplicaRequest timing = startTiming(ReplicaAction.REPAIR, repair.node());
-            shard.send(
-                    route,
-                    repair.node(),
-                    Shard.withTraceContext(route, timing, write),
-                    budgetMillis(),
-                    new Shard.ReplyCallback() {
-                        @Override
-                        public void onReply(Reply reply) {
-                            timing.replied(shard.nowNanos());
-                            boolean stored = reply instanceof WriteAck ack
-                                    && ack.status().isStored()
-                                    && meetsDurability(ack.durable());
-                            onRepaired(repair.node(), stored);
-                        }
-
-                        @Override
-                        public void onFailure(PeerFailure failure) {
-                            timing.failed(shard.nowNanos(), failure.reason());
-                            onRepaired(repair.node(), false);
-                        }
-                    });
-        }
-    }
-
-    /**
-     * Limits read repair to one read per key and a few keys at a time. A skipped repair is left to the next read or to
-     * anti-entropy.
-     */
-    private boolean admitRepair() {
-        if (!repairAdmitted && !repairRefused) {
-            repairAdmitted = shard.beginRepair(key);
-            repairRefused = !repairAdmitted;
-        }
-        return repairAdmitted;
-    }
-
-    private void repairLocally(Repair repair) {
-        ShardStore store = shard.store();
-        if (store == null) {
-            onRepaired(repair.node(), false);
-            return;
-        }
-        LocalCopy.MergeResult mergeResult = shard.ownedCopy(store, route.partition(), key)
-                .receive(
-                        Storage.WriteKind.REPAIR,
-                        ChangeCause.REPAIR,
-                        repair.merged(),
-                        durability -> onRepaired(repair.node(), meetsDurability(durability.isDurable())));
-        Durability settled = mergeResult.durability();
-        if (mergeResult.refusal() != null) {
-            onRepaired(repair.node(), false);
-        } else if (settled != null) {
-            onRepaired(repair.node(), meetsDurability(settled.isDurable()));
-        }
-    }
-
-    /** With {@code sync: interval}, a durable read that needs a repair fails. Its retry fsyncs the repaired copy. */
-    private boolean meetsDurability(boolean fsynced) {
-        return fsynced || !query.options().durable();
-    }
-
-    private void onRepaired(int node, boolean stored) {
-        if (stored) {
-            shard.ports.metrics().readRepaired(1);
-        }
-        apply(core.onRepaired(node, stored));
-    }
-
-    @SuppressWarnings("ReferenceEquality") // encodes each instance only once
-    private byte[] encodeCached(KeyRecord record) {
-        byte[] bytes = encodedBytes;
-        if (bytes == null || encodedRecord != record) {
-            bytes = RecordCodec.encode(record);
-            encodedRecord = record;
-            encodedBytes = bytes;
-        }
-        return bytes;
-    }
-
     private void respond(Respond respond) {
         QuorumResult result = respond.result();
         if (result.failure() == null) {
@@ -446,14 +332,14 @@ public final class ReadOperation implements RequestTimer.Timed {
 
     @Override
     public boolean onTick(long nowNanos) {
-        if (memory != null && core.hasResponded() && !repairAdmitted && memory.isUnderPressure()) {
+        if (core.hasResponded() && !isRepairing() && memory.isUnderPressure()) {
             skipRepair();
         }
         boolean continues = checkDeadlines(nowNanos) && nowNanos - deadlineNanos < RequestTimer.MAX_OVERTIME_NANOS;
         if (!continues && lateReplies != null) {
             lateReplies.compare(core.replicas(), route.preferences().current().size(), nowNanos);
         }
-        if (!continues && memory != null) {
+        if (!continues) {
             // The timer keeps this operation and its records until now.
             memory.release();
         }
@@ -465,16 +351,17 @@ public final class ReadOperation implements RequestTimer.Timed {
      * requests keep this operation reachable, so it drops everything that refers to values.
      */
     private void skipRepair() {
-        abandoned = true;
+        state = State.ABANDONED;
         core = new ReadCore(query.level(), route.preferences(), ReadCore.Options.PLAIN, record -> 0);
         localRecord = null;
-        encodedRecord = null;
-        encodedBytes = null;
+        if (repair != null) {
+            repair.forgetRecord();
+        }
         onRead = result -> {};
     }
 
     private boolean checkDeadlines(long nowNanos) {
-        if (abandoned) {
+        if (state == State.ABANDONED) {
             return false;
         }
         if (!core.hasResponded() && nowNanos - hedgeDeadlineNanos >= 0) {
@@ -487,6 +374,6 @@ public final class ReadOperation implements RequestTimer.Timed {
         if (!core.hasResponded() && nowNanos - deadlineNanos >= 0) {
             apply(core.onDeadline());
         }
-        return !core.hasResponded() || !(core.isSettled() || awaitsRing);
+        return !core.hasResponded() || !(core.isSettled() || state == State.AWAITING_RING);
     }
 }

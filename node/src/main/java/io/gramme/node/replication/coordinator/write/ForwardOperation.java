@@ -3,8 +3,6 @@ package io.gramme.node.replication.coordinator.write;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.runtime.Timers.Timer;
 import io.gramme.node.cluster.buckets.BucketSettings;
-import io.gramme.node.cluster.membership.Condition;
-import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.transport.ForwardMessage.Forward;
 import io.gramme.node.cluster.transport.ForwardMessage.ForwardReply;
 import io.gramme.node.cluster.transport.RelayMessage.Relay;
@@ -13,33 +11,24 @@ import io.gramme.node.cluster.transport.kryo.MessageRegistry;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
-import io.gramme.node.replication.coordinator.RequestFailure.FailedNode;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteRequest.RetryStatus;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.coordinator.quorum.PreferenceList;
-import io.gramme.node.replication.coordinator.quorum.QuorumResult;
 import io.gramme.node.replication.coordinator.quorum.Route;
-import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.PeerFailure;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.ring.FeatureLevel;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards a write that this node cannot coordinate. The candidates are the live owners by ascending load, then
- * suspected owners, then reachable fallbacks, which may include this node. Confined to the shard's event loop.
- *
- * <p>A conditional write takes the owners in the order of the replica set instead, this node included. All nodes then
- * send competing writes of a key to the same owner, which evaluates their conditions one at a time.
+ * Forwards a write that this node cannot coordinate to one of its {@link ForwardCandidates}. Confined to the shard's
+ * event loop.
  *
  * <p>If a candidate fails, the next one is tried. This is safe even after an ambiguous failure, because the request id
  * makes the write idempotent. A slow candidate gets only a share of the time budget.
@@ -48,9 +37,8 @@ import org.jspecify.annotations.Nullable;
  * start any more. Otherwise a delayed attempt could undo the client's next write (decision 77). A plain write without
  * a condition is replaced after the much shorter {@linkplain ForwardDelays hedge delay}.
  *
- * <p>A write of a document goes only to owners, in the order of the replica set, so that patches share commits. A patch
- * without a request id is never repeated after an ambiguous failure. Nor is a sender's patch, because its sender would
- * not learn of the second copy and would release the receipt.
+ * <p>A patch without a request id is never repeated after an ambiguous failure. Nor is a sender's patch, because its
+ * sender would not learn of the second copy and would release the receipt.
  */
 public final class ForwardOperation {
     private static final int MARGIN_MILLIS = 20;
@@ -72,20 +60,13 @@ public final class ForwardOperation {
 
     private final Consumer<WriteResult> onResult;
 
-    private final List<Integer> candidates = new ArrayList<>();
-    private final List<FailedNode> failed = new ArrayList<>();
-    private int nextCandidate;
+    private final ForwardCandidates candidates;
+    private final ForwardFailures failures;
+    private State state = State.NO_OPEN_ATTEMPT;
+    /** The attempts that have not responded. */
     private int pending;
+
     private boolean mayBeApplied;
-    /** Whether a candidate reported a full disk. */
-    private boolean diskFull;
-
-    private boolean refusedLocally;
-    private int reachableCandidates;
-    private boolean mayHedge;
-
-    /** Whether the newest attempt may still start. */
-    private boolean isAttemptOpen;
 
     /** Whether a start time was refused too early, which shows that this node misjudges its peers' clocks. */
     private boolean distrustsClocks;
@@ -93,10 +74,26 @@ public final class ForwardOperation {
     /** The success of a replaced attempt. */
     private @Nullable WriteResult lateSuccess;
 
-    private boolean done;
+    private enum State {
+        /** No attempt can start any more, but replaced ones may still respond. */
+        NO_OPEN_ATTEMPT,
+        /** The newest attempt may still start, so the success of an earlier one has to wait for it. */
+        ATTEMPT_OPEN,
+        DONE
+    }
 
     public ForwardOperation(
             LocalWrites localWrites, Route route, WriteRequest request, Consumer<WriteResult> onResult) {
+        this(localWrites, route, request, onResult, null);
+    }
+
+    /** @param localRefusal the result of this node's own attempt, if it has made one */
+    private ForwardOperation(
+            LocalWrites localWrites,
+            Route route,
+            WriteRequest request,
+            Consumer<WriteResult> onResult,
+            @Nullable RequestFailure localRefusal) {
         this.localWrites = localWrites;
         this.shard = localWrites.shard;
         this.route = route;
@@ -110,6 +107,11 @@ public final class ForwardOperation {
                         shard.ports.randomness().nextLong(),
                         shard.ports.randomness().nextLong());
         this.onResult = onResult;
+        this.candidates = new ForwardCandidates(localWrites, route, request, localRefusal != null);
+        this.failures = new ForwardFailures(shard, route, request);
+        if (localRefusal != null) {
+            failures.addLocalRefusal(localRefusal);
+        }
     }
 
     /**
@@ -123,10 +125,7 @@ public final class ForwardOperation {
             if (result instanceof RequestFailure failure
                     && failure.reason() == Reason.DISK_FULL
                     && failure.outcome() == Outcome.NONE) {
-                ForwardOperation forwarding = new ForwardOperation(localWrites, route, request, onResult);
-                forwarding.recordRefusal(route.preferences().self(), failure);
-                forwarding.refusedLocally = true;
-                forwarding.start();
+                new ForwardOperation(localWrites, route, request, onResult, failure).start();
             } else {
                 onResult.accept(result);
             }
@@ -140,83 +139,40 @@ public final class ForwardOperation {
                 && preferences.current().owner(0) != preferences.self();
     }
 
-    private void recordRefusal(int node, RequestFailure failure) {
-        diskFull |= failure.reason() == Reason.DISK_FULL;
-        failed.add(new FailedNode(route.view().name(node), failure.detail()));
-    }
-
     public void start() {
-        boolean changesDocument = localWrites.changesDocument(request);
         RequestFailure refusal = WriteConditions.checkDeleteContext(request, route);
         if (refusal != null) {
             finish(refusal);
             return;
         }
-        PreferenceList preferences = route.preferences();
-        boolean conditional =
-                changesDocument || !request.options().preconditions().isEmpty();
-        List<Integer> unreachable = new ArrayList<>();
-        for (int slot = 0; slot < preferences.current().size(); slot++) {
-            int owner = preferences.current().owner(slot);
-            if ((owner != preferences.self() || (conditional && !refusedLocally)) && preferences.isUsable(owner)) {
-                (isReachable(owner) ? candidates : unreachable).add(owner);
-            }
-        }
-        Comparator<Integer> preference =
-                Comparator.comparing(this::isSuspectOrDead).thenComparing(this::reportsDiskFull);
-        candidates.sort(conditional ? preference : preference.thenComparingInt(shard::requestsInFlight));
-        for (int fallback : shard.isSloppy(request.key()) && !changesDocument ? preferences.fallbacks() : new int[0]) {
-            if (preferences.isUsable(fallback)) {
-                (isReachable(fallback) ? candidates : unreachable).add(fallback);
-            }
-        }
-        reachableCandidates = candidates.size();
-        mayHedge = !conditional && reachableCandidates > 1 && isHedgeable();
-        candidates.addAll(unreachable);
         tryNext();
     }
 
-    private boolean isHedgeable() {
-        return route.ring().level().allows(FeatureLevel.START_TIMES)
+    private boolean mayHedge() {
+        return candidates.allowsHedge()
+                && route.ring().level().allows(FeatureLevel.START_TIMES)
                 && request.valueBytes() <= MAX_HEDGED_BYTES
                 && !request.timeline().crossesRegions();
     }
 
-    /** Unreachable nodes are tried last, because waiting for each would leave no time for the others. */
-    private boolean isReachable(int node) {
-        return node == route.preferences().self() || route.view().peer(node).reachable();
-    }
-
-    private boolean isSuspectOrDead(int node) {
-        return !isReachable(node) || route.view().peer(node).liveness() == Liveness.SUSPECT;
-    }
-
-    private boolean reportsDiskFull(int node) {
-        return route.view().peer(node).conditions().contains(Condition.DISK_FULL);
-    }
-
     /** Continues once the previous attempt can no longer start. */
     private void tryNext() {
-        isAttemptOpen = false;
-        if (done) {
+        if (state == State.DONE) {
             return;
         }
+        state = State.NO_OPEN_ATTEMPT;
         int remainingMillis = request.deadline().millisUntilDue(shard.nowNanos()) - MARGIN_MILLIS;
         BucketSettings bucket = shard.ports.buckets().settings(request.key().bucket());
         RequestFailure late = WriteConditions.checkDeadline(request, bucket, shard, route);
         if (lateSuccess != null) {
             finish(lateSuccess);
-        } else if (late != null
-                || nextCandidate == candidates.size()
-                || remainingMillis <= 0
-                || (mayBeApplied && !mayRepeat)) {
+        } else if (late != null || !candidates.hasNext() || remainingMillis <= 0 || (mayBeApplied && !mayRepeat)) {
             if (pending == 0 || remainingMillis <= 0) {
-                finish(late != null ? late : finalFailure(remainingMillis <= 0));
+                finish(late != null ? late : failures.summary(mayBeApplied, remainingMillis <= 0));
             }
         } else {
-            int node = candidates.get(nextCandidate++);
-            mayHedge &= nextCandidate == 1;
-            isAttemptOpen = true;
+            int node = candidates.next();
+            state = State.ATTEMPT_OPEN;
             if (node == route.preferences().self()) {
                 coordinateLocally();
             } else {
@@ -230,12 +186,12 @@ public final class ForwardOperation {
                 ? remainingMillis
                 : Math.min(remainingMillis, shard.settings.replicaTimeoutMillis());
         long windowMillis = Math.min(budgetMillis, request.deadline().remainingMillis());
-        if (nextCandidate < candidates.size() && mayRepeat) {
-            int divisor = isSuspectOrDead(node) ? SUSPECT_BUDGET_DIVISOR : ALIVE_BUDGET_DIVISOR;
+        if (candidates.hasNext() && mayRepeat) {
+            int divisor = candidates.isSuspectOrDead(node) ? SUSPECT_BUDGET_DIVISOR : ALIVE_BUDGET_DIVISOR;
             windowMillis = Math.min(windowMillis, remainingMillis / divisor);
         }
         long hedgeMillis = localWrites.forwardDelays.hedgeDelayMillis();
-        ForwardAttempt attempt = new ForwardAttempt(node, mayHedge && hedgeMillis < windowMillis);
+        ForwardAttempt attempt = new ForwardAttempt(node, mayHedge() && hedgeMillis < windowMillis);
         windowMillis = attempt.isHedged ? hedgeMillis : Math.max(0, windowMillis);
         // Without a start time, the budget of the message ends the attempt, unless the network delays it.
         boolean hasStartTime = route.ring().level().allows(FeatureLevel.START_TIMES) && !distrustsClocks;
@@ -334,7 +290,7 @@ public final class ForwardOperation {
                     onRefused(failure);
                 } else if (result == null) {
                     onNoResult();
-                } else if (failedOver && isAttemptOpen) {
+                } else if (failedOver && state == State.ATTEMPT_OPEN) {
                     lateSuccess = result;
                 } else {
                     onDecided(result);
@@ -354,9 +310,9 @@ public final class ForwardOperation {
             } else if (failedOver || mayTryAnother(failure)) {
                 if (hasExpired && !failedOver && !distrustsClocks) {
                     distrustsClocks = true;
-                    candidates.add(nextCandidate, node);
+                    candidates.retryNext(node);
                 }
-                diskFull |= failure.reason() == Reason.DISK_FULL;
+                failures.onRefusal(failure);
                 failOver(hasExpired ? "slow" : failure.detail());
             } else {
                 onDecided(failure);
@@ -374,7 +330,7 @@ public final class ForwardOperation {
         private void onReplaced() {
             if (!failedOver) {
                 localWrites.forwardDelays.onHedged();
-                candidates.add(reachableCandidates, node);
+                candidates.retryAfterReachableNodes(node);
             }
             failOver("slow");
         }
@@ -387,9 +343,9 @@ public final class ForwardOperation {
         private void failOver(String reason) {
             if (!failedOver) {
                 failedOver = true;
-                failed.add(new FailedNode(route.view().name(node), reason));
+                failures.add(node, reason);
                 tryNext();
-            } else if (!isAttemptOpen && pending == 0) {
+            } else if (state == State.NO_OPEN_ATTEMPT && pending == 0) {
                 tryNext();
             }
         }
@@ -414,7 +370,7 @@ public final class ForwardOperation {
         localWrites.start(store, route, localRequest, result -> {
             pending--;
             if (result instanceof RequestFailure failure && mayTryAnother(failure)) {
-                recordRefusal(route.preferences().self(), failure);
+                failures.addLocalRefusal(failure);
                 tryNext();
             } else {
                 finish(result);
@@ -434,30 +390,16 @@ public final class ForwardOperation {
 
     /** Returns a node's result, unless it reports no effect and an earlier attempt may have had one. */
     private void finish(WriteResult result) {
-        if (done) {
+        if (state == State.DONE) {
             return;
         }
-        done = true;
+        state = State.DONE;
         if (lateSuccess != null) {
             onResult.accept(lateSuccess);
         } else if (mayBeApplied && result instanceof RequestFailure failure && failure.outcome() == Outcome.NONE) {
-            onResult.accept(finalFailure(false));
+            onResult.accept(failures.summary(true, false));
         } else {
             onResult.accept(result);
         }
-    }
-
-    private RequestFailure finalFailure(boolean timedOut) {
-        boolean outcomeUnknown = mayBeApplied;
-        if (!outcomeUnknown && !timedOut && route.preferences().self() >= 0 && !shard.mayIssueTimestamps()) {
-            failed.add(new FailedNode(route.view().name(route.preferences().self()), "its clock is far ahead"));
-            return Failures.clockAhead(failed, route);
-        }
-        if (!outcomeUnknown && diskFull) {
-            return Failures.diskFull(failed, route, request.mutation() instanceof Mutation.Delete);
-        }
-        Reason reason = outcomeUnknown || timedOut ? Reason.QUORUM_TIMEOUT : Reason.NOT_ENOUGH_REPLICAS;
-        QuorumResult result = new QuorumResult(reason, 1, 0, outcomeUnknown ? Outcome.UNKNOWN : Outcome.NONE);
-        return Failures.of(result, failed, route);
     }
 }
