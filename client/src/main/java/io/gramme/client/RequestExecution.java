@@ -6,10 +6,8 @@ import io.gramme.ring.Key;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A step of a clear or a count is slow by design. It gets no parallel attempt, and its duration does not count
  * towards the latencies that guide hedging and the choice of a node. A find involves every node, so it is not hedged.
  *
- * <p>Retries after a refused connection, a starting or stopping node, or an access token's rate limit do not use the
- * budget, because they put no load on the cluster. An overload has {@linkplain OverloadPauses its own pauses}. Timers
- * are cancelled when the request ends, because they retain its value.
+ * <p>A {@link NodeChoice} selects the nodes, and a {@link RetrySchedule} the pauses.
+ * Timers are cancelled when the request ends, because they retain its value.
  *
  * <p>Guarded by its own lock. No thread holds the locks of two requests, because this class never calls into another
  * request while locked.
@@ -46,29 +43,23 @@ import org.jspecify.annotations.Nullable;
 final class RequestExecution {
     private static final Duration MAX_TIMER_LAG = Duration.ofMillis(10);
     private static final Duration DISCOVERY_PAUSE = Duration.ofMillis(20);
-    private static final Failure ATTEMPT_TIMEOUT = Failure.local("no-answer", "no response yet", Outcome.UNKNOWN, true);
 
     private final RequestDispatcher requests;
     private final Call call;
     private final @Nullable Supplier<Call> repeatCall;
     private final ClientTracer.@Nullable RequestSpan span;
     private final long deadlineNanos;
-    private final long windowEndNanos;
     private final Hedging.@Nullable Kind kind;
     private final StartTimes startTimes;
     private final CompletableFuture<FinalResponse> result = new CompletableFuture<>();
-    private final Set<Node> triedNodes = new HashSet<>();
+    private final NodeChoice choice;
+    private final RetrySchedule retries;
     private final List<Attempt> inFlight = new ArrayList<>();
     private SenderPool.@Nullable Sender sender;
     private boolean hasCheckedProxies;
     private int sentCount;
-    private int retries;
     private int hedges;
-    private int maxAttempts;
     private State state = State.ATTEMPTING;
-
-    /** An attempt whose connection failed, and which a node may still start until its due time. */
-    private @Nullable Attempt abandoned;
 
     private @Nullable Runnable cancelWait;
     private Outcome worstOutcome = Outcome.NONE;
@@ -100,10 +91,10 @@ final class RequestExecution {
         this.span = span;
         this.repeatCall = repeatCall;
         this.deadlineNanos = deadlineNanos;
-        this.windowEndNanos = requests.wire().nanos() + SenderPool.RETRY_WINDOW.toNanos();
         this.kind = requests.hedging().kindOf(call);
         this.startTimes = new StartTimes(call);
-        this.maxAttempts = requests.settings().maxAttempts();
+        this.choice = new NodeChoice(call);
+        this.retries = new RetrySchedule(requests, call, startTimes, deadlineNanos);
     }
 
     CompletableFuture<FinalResponse> start() {
@@ -185,7 +176,7 @@ final class RequestExecution {
             pauseForDiscovery(nodes);
             return;
         }
-        Node node = reserve(nodes);
+        Node node = choice.reserve(nodes);
         if (node == null) {
             enqueue();
             return;
@@ -213,23 +204,6 @@ final class RequestExecution {
             nodes.refresh();
             onPauseEnded();
         });
-    }
-
-    private Set<Node> avoidedNodes(RegionNodes nodes) {
-        return call.isRead() ? triedNodes : nodes.plusFullDiskNodes(triedNodes);
-    }
-
-    private @Nullable Node reserve(RegionNodes nodes) {
-        Set<Node> avoided = avoidedNodes(nodes);
-        if (call.isStrong()) {
-            return nodes.reserveProposer(call.key(), avoided);
-        }
-        if (call.isPatch()) {
-            return nodes.reserveForPatch(call.key(), avoided);
-        }
-        return call.isConditionalWrite()
-                ? nodes.reserveFirstOwner(call.key(), avoided)
-                : nodes.reserve(call.key(), avoided);
     }
 
     private static void cancelTimer(@Nullable Runnable timer) {
@@ -260,7 +234,7 @@ final class RequestExecution {
             callToSend = repeatCall.get();
             attempt.isRepeat = true;
         }
-        triedNodes.add(node);
+        choice.onTried(node);
         sentCount++;
         inFlight.add(attempt);
         Map<String, String> headers = attempt.span == null ? Map.of() : attempt.span.headers();
@@ -273,7 +247,7 @@ final class RequestExecution {
         } else {
             startTimeout(attempt, timeout, remainingMillis);
         }
-        headers = startTimes.add(attempt, headers, deadlineNanos, sentCount < maxAttempts);
+        headers = startTimes.add(attempt, headers, deadlineNanos, sentCount < retries.maxAttempts());
         nodes.send(
                         node,
                         callToSend.toRequest(remainingMillis, headers),
@@ -294,13 +268,13 @@ final class RequestExecution {
     }
 
     private boolean mayHedge(Attempt attempt) {
-        boolean mayHedgeWrite = retries == 0
+        boolean mayHedgeWrite = !retries.hasRetried()
                 && attempt.node.hasRecentTime(attempt.dueNanos)
                 && requests.hedging().budget().hasToken();
         return kind != null
                 && kind.mayHedge()
                 && hedges < Hedging.MAX_HEDGES
-                && sentCount < Math.min(maxAttempts, attempt.nodes.nodeCount())
+                && sentCount < Math.min(retries.maxAttempts(), attempt.nodes.nodeCount())
                 && (call.isRead() || mayHedgeWrite);
     }
 
@@ -329,10 +303,8 @@ final class RequestExecution {
             return;
         }
         RegionNodes nodes = requests.nodes();
-        Set<Node> avoided = avoidedNodes(nodes);
-        Node node = nodes.choose(call.key(), avoided);
-        boolean isFit = node != null && !avoided.contains(node) && node.isUp();
-        if (node == null || !isFit || !requests.hedging().budget().tryAcquire() || !node.tryReserve()) {
+        Node node = choice.chooseForHedge(nodes);
+        if (node == null || !requests.hedging().budget().tryAcquire() || !node.tryReserve()) {
             return;
         }
         if (!call.isRead()) {
@@ -354,7 +326,7 @@ final class RequestExecution {
         attempt.nodes.onUnavailable();
         attempt.nodes.onResult(attempt.node, null);
         if (needsRetry()) {
-            retry(ATTEMPT_TIMEOUT, false);
+            retry(RetrySchedule.ATTEMPT_TIMEOUT, false);
         }
     }
 
@@ -423,7 +395,9 @@ final class RequestExecution {
         lastFailure = exception;
         if (!call.isRead()) {
             worstOutcome = worstOutcome.leastCertain(exception.outcome());
-            abandoned = attempt.mayHedge && exception.outcome() != Outcome.NONE ? attempt : abandoned;
+            if (attempt.mayHedge && exception.outcome() != Outcome.NONE) {
+                retries.onAbandoned(attempt);
+            }
         }
         if (needsRetry()) {
             retry(exception.failure(), hasExpired);
@@ -436,41 +410,8 @@ final class RequestExecution {
 
     /** Schedules a retry after backoff, or fails the request unless a slow attempt may still respond. */
     private void retry(Failure cause, boolean hasExpired) {
-        boolean isRefused =
-                (cause.status() == 0 && cause.outcome() == Outcome.NONE) || ErrorMapper.isUnavailable(cause);
-        boolean isRateLimited = cause.status() == ErrorMapper.RATE_LIMITED;
-        boolean isExcused = startTimes.excuses(cause, nowNanos());
-        boolean isOverloaded = OverloadPauses.applyTo(cause);
-        maxAttempts += isExcused || (isOverloaded && requests.settings().attemptLimit() == null) ? 1 : 0;
-        if (hasExpired) {
-            // This retry stands for the hedge that was about to be sent.
-            requests.hedging().budget().tryAcquire();
-        }
-        boolean isBudgetExempt = isRefused || isRateLimited || hasExpired || isExcused || isOverloaded;
-        if (!cause.retryable()
-                || sentCount >= maxAttempts
-                || remainingMillis() <= 0
-                || !(isBudgetExempt || requests.retryBudget().tryAcquire())) {
-            giveUp();
-            return;
-        }
-        retries++;
-        // Strong keys depend on one node at a time, so a pause after its death would be a gap in their service.
-        boolean failsOver = isRefused || (cause.status() == 0 && call.isStrong());
-        boolean retriesImmediately = cause.equals(ATTEMPT_TIMEOUT)
-                || (hasExpired && !isExcused)
-                || (failsOver && triedNodes.size() < requests.nodes().nodeCount());
-        Duration pause = retriesImmediately
-                ? Duration.ZERO
-                : requests.backoff().delayBefore(retries, requests.wire().random());
-        pause = isRateLimited && cause.retryAfter() != null ? pause.plus(cause.retryAfter()) : pause;
-        pause = isOverloaded ? new OverloadPauses(requests).take(retries, cause.retryAfter()) : pause;
-        if (abandoned != null) {
-            long restNanos = abandoned.dueNanos - requests.wire().nanos();
-            pause = Duration.ofNanos(Math.max(pause.toNanos(), restNanos));
-        }
-        boolean leavesWindow = isOverloaded && !call.isRead() && pause.toNanos() >= windowEndNanos - nowNanos();
-        if (pause.toMillis() >= remainingMillis() || leavesWindow) {
+        Duration pause = retries.pauseAfter(cause, hasExpired, sentCount, choice.hasUntriedNode(requests.nodes()));
+        if (pause == null) {
             giveUp();
             return;
         }
@@ -502,7 +443,7 @@ final class RequestExecution {
     }
 
     private long remainingMillis() {
-        return (deadlineNanos - requests.wire().nanos()) / 1_000_000;
+        return retries.remainingMillis();
     }
 
     private QuorumTimeoutException timeoutException() {
