@@ -19,39 +19,18 @@ import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.nio.NioFiles;
-import io.gramme.node.base.runtime.nio.ReaderPool;
 import io.gramme.node.base.runtime.nio.SystemClock;
 import io.gramme.node.base.runtime.nio.SystemRandomness;
-import io.gramme.node.base.runtime.nio.ThreadExecutor;
-import io.gramme.node.base.runtime.vertx.EventLoop;
 import io.gramme.node.base.traces.SpanSink;
 import io.gramme.node.cluster.clocks.AgreedClock;
 import io.gramme.node.cluster.topology.BootstrapGuard.FormerMembership;
-import io.gramme.node.cluster.transport.ClusterSecret;
-import io.gramme.node.cluster.transport.Datagrams;
-import io.gramme.node.cluster.transport.HandshakePolicy;
-import io.gramme.node.cluster.transport.Hello;
-import io.gramme.node.cluster.transport.NodeTransport;
 import io.gramme.node.cluster.transport.PeerAddress;
-import io.gramme.node.cluster.transport.Shards;
-import io.gramme.node.cluster.transport.kryo.KryoCodec;
-import io.gramme.node.cluster.transport.vertx.VertxSockets;
-import io.gramme.node.cluster.transport.wire.EmulatedWan;
-import io.gramme.node.cluster.transport.wire.HostNameResolver;
-import io.gramme.node.cluster.transport.wire.ShardPorts;
-import io.gramme.node.cluster.transport.wire.TransportConfig;
 import io.gramme.node.cluster.transport.wire.WireTransport;
 import io.gramme.node.replication.snapshot.Snapshots;
 import io.gramme.node.store.storage.mapdb.MapDbRuns;
 import io.gramme.ring.Addresses;
 import io.gramme.ring.FeatureLevel;
-import io.vertx.core.Context;
-import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.file.FileSystemOptions;
-import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,87 +54,31 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeProcess {
     private static final Logger LOG = LoggerFactory.getLogger("io.gramme");
-    private static final int MAX_SHARDS = 16;
-    private static final int READERS_PER_SHARD = 16;
-    private static final int MAX_READERS = 128;
-    private static final int QUEUE_CAPACITY = 1 << 16;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
-    /** The minimum peer connections per event loop, so that a low file limit never shuts members out. */
-    private static final int MIN_PEER_CONNECTIONS = 32;
 
     private final Loaded loaded;
     private final GrammeConfig config;
-    private final Vertx vertx;
-    private final List<Context> contexts = new ArrayList<>();
-    private final List<EventLoop> loops = new ArrayList<>();
-    private final ThreadExecutor writer;
-    private final ThreadExecutor background;
-    private final ThreadExecutor cells;
-    private final ReaderPool readers;
-    private final ThreadExecutor adminExecutor = newThread("admin");
+    private final NodeThreads threads;
     private final AgreedClock clock = new AgreedClock(new SystemClock());
     private final Randomness randomness = new SystemRandomness().seeded();
     private final DropwizardMetrics metrics;
     private final JvmMemory jvm = JvmMemory.current();
     private final MemoryBudget memory;
-    private final VertxSockets sockets;
-    private @Nullable EmulatedWan wan;
+    private final PeerNetwork peers;
     private final @Nullable SpanExporter traces;
-    private OpenFiles.ConnectionLimits connectionLimits = OpenFiles.ConnectionLimits.NONE;
     private @Nullable CertificateReloader certificate;
 
     private NodeProcess(Loaded loaded) {
         this.loaded = loaded;
-        this.writer = newThread("log-writer");
-        this.background = newThread("background");
-        this.cells = newThread("cells");
         this.config = loaded.config();
-        int shards = config.node().shards().orElseGet(NodeProcess::defaultShardCount);
-        this.readers = new ReaderPool(
-                Math.min(MAX_READERS, READERS_PER_SHARD * shards),
-                failure -> FatalStop.halt("a disk read threw an exception", failure));
-        this.vertx = Vertx.vertx(new VertxOptions()
-                .setPreferNativeTransport(true)
-                .setEventLoopPoolSize(shards)
-                // Vert.x serves nothing from the class path, and its cache would outlive a killed process.
-                .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false)));
-        vertx.exceptionHandler(NodeProcess::onHandlerFailure);
-        for (int shard = 0; shard < shards; shard++) {
-            Context context = ((VertxInternal) vertx).createEventLoopContext();
-            contexts.add(context);
-            loops.add(new EventLoop(
-                    context, failure -> FatalStop.halt("an event loop task threw an exception", failure)));
-        }
+        this.threads = new NodeThreads(config);
         this.metrics = new DropwizardMetrics(new MetricRegistry(), Version.TEXT, Version.COMMIT);
         this.memory = new MemoryBudget(
-                new MemoryBudget.Size(jvm.heapBytes(), jvm.directBytes(), shards), clock, metrics.admission());
-        this.traces = config.traces().isOn() ? new SpanExporter(config, metrics.traces(), loops.get(0)) : null;
-        this.sockets = new VertxSockets(
-                vertx,
-                TransportConfig.DEFAULTS,
-                metrics.transport(),
-                config.listen().peer().host());
-        if (config.cluster().secret().isPresent()) {
-            sockets.prepareTls();
-        }
-    }
-
-    private static void onHandlerFailure(Throwable failure) {
-        if (failure instanceof OutOfMemoryError) {
-            FatalStop.halt("the memory for connections is exhausted; raise -XX:MaxDirectMemorySize", failure);
-        }
-        LOG.error("a connection's handler threw an exception", failure);
-    }
-
-    private static int defaultShardCount() {
-        return Math.min(MAX_SHARDS, Integer.highestOneBit(Runtime.getRuntime().availableProcessors()));
-    }
-
-    private ThreadExecutor newThread(String name) {
-        return new ThreadExecutor(
-                name,
-                QUEUE_CAPACITY,
-                failure -> FatalStop.halt("a task on thread " + name + " threw an exception", failure));
+                new MemoryBudget.Size(jvm.heapBytes(), jvm.directBytes(), threads.loops.size()),
+                clock,
+                metrics.admission());
+        this.traces = config.traces().isOn() ? new SpanExporter(config, metrics.traces(), threads.control()) : null;
+        this.peers = new PeerNetwork(config, threads, metrics);
     }
 
     /**
@@ -238,13 +161,13 @@ final class NodeProcess {
 
         /** Runs a task on the control loop after a delay. */
         void schedule(long delayMillis, Runnable task) {
-            loops.get(0).execute(() -> loops.get(0).schedule(delayMillis, task));
+            threads.control().execute(() -> threads.control().schedule(delayMillis, task));
         }
 
         /** Checks the certificate files without waiting for the next periodic check. */
         void checkCertificate() {
             if (certificate != null) {
-                background.execute(certificate::poll);
+                threads.background.execute(certificate::poll);
             }
         }
 
@@ -275,40 +198,32 @@ final class NodeProcess {
             throws IOException, InterruptedException {
         Path directory = Path.of(config.node().dataDir());
         ObsoleteFiles.clear(directory);
-        connectionLimits = OpenFiles.connectionLimits(directory, config.limits().connections());
+        OpenFiles.ConnectionLimits connectionLimits =
+                OpenFiles.connectionLimits(directory, config.limits().connections());
         HttpAssembly.StaticServices staticServices = NodeHttpSource.services(
-                config, perLoop(connectionLimits.clients()), metrics, clock, randomness.fork("http"));
+                config, threads.perLoop(connectionLimits.clients()), metrics, clock, randomness.fork("http"));
         StartupParts parts = new StartupParts(staticServices, memory);
         HttpTls tls = new HttpTls(config.tls().mode());
-        HttpServers servers = new HttpServers(vertx, contexts, parts, connectionLimits.admin(), tls);
+        HttpServers servers = new HttpServers(threads.vertx, threads.contexts, parts, connectionLimits.admin(), tls);
         Address earlyAdmin = listenWhileOpening(servers, tls);
-        wan = WanEmulationFile.open(config, loops.get(0), background::execute);
+        NodeTransportFactory transport = peers.open(connectionLimits.peers(), clock, randomness, memory);
         Node node = Node.open(
                 config,
-                ports(wrapFiles.apply(new NioFiles(directory))),
+                ports(wrapFiles.apply(new NioFiles(directory)), transport),
                 new RecoveryReporter(clock, parts::setProgress, LOG::info));
-        WireTransport transport = (WireTransport) node.transport();
-        transport.start();
-        PeerAddress peer = Listening.await(
-                "peer",
-                config.listen().peer(),
-                sockets.listen(
-                        transport,
-                        contexts,
-                        peerAddress(config.listen().peer()),
-                        config.listen().peer().port() == 0));
+        PeerAddress peer = peers.listen((WireTransport) node.transport());
         HttpAssembly assembly = new HttpAssembly(source(node), staticServices);
         watchCertificate(tls, node);
         Listening.await(
                 "admin",
                 config.listen().admin(),
-                CompletableFuture.runAsync(() -> parts.attach(assembly), loops.get(0)::execute));
+                CompletableFuture.runAsync(() -> parts.attach(assembly), threads.control()::execute));
         Address data = Listening.open("data", config.listen().data(), servers::listenData);
         Address admin = earlyAdmin != null
                 ? earlyAdmin
                 : Listening.open("admin", config.listen().admin(), servers::listenAdmin);
         FormerMembership former = memberFile.map(MemberFile::read).orElse(null);
-        loops.get(0).execute(() -> memberFile.ifPresent(file -> file.follow(node, background::execute)));
+        threads.control().execute(() -> memberFile.ifPresent(file -> file.follow(node, threads.background::execute)));
         node.start(
                 new Addresses(advertised(data), advertised(admin), advertised(new Address(peer.host(), peer.port()))),
                 former);
@@ -324,7 +239,7 @@ final class NodeProcess {
                 scheme + admin,
                 peer.host(),
                 peer.port(),
-                loops.size());
+                threads.loops.size());
         return new Running(node, assembly, servers, data, admin);
     }
 
@@ -354,7 +269,7 @@ final class NodeProcess {
                     new CertificateReloader.Ports(
                             Main::readText,
                             clock,
-                            loops.get(0)::execute,
+                            threads.control()::execute,
                             node.events(),
                             node.membership()::onCondition));
             reloader.loadInitial();
@@ -365,22 +280,19 @@ final class NodeProcess {
     }
 
     private void reloader(CertificateReloader reloader) {
-        loops.get(0)
+        threads.control()
                 .schedule(
                         CertificateReloader.POLL_MILLIS,
-                        () -> background.execute(() -> {
+                        () -> threads.background.execute(() -> {
                             reloader.poll();
                             reloader(reloader);
                         }));
     }
 
-    private int perLoop(int connections) {
-        return Math.max(1, connections / loops.size());
-    }
-
     private NodeHttpSource source(Node node) {
         Snapshots snapshots = new Snapshots(
-                new Snapshots.Ports(node::engine, node.tasks(), node.membership(), node.control(), background, clock),
+                new Snapshots.Ports(
+                        node::engine, node.tasks(), node.membership(), node.control(), threads.background, clock),
                 Path.of(config.node().dataDir()),
                 SnapshotCells.ALL);
         OperatorRoutes.Settings effectiveSettings = new OperatorRoutes.Settings(
@@ -388,11 +300,6 @@ final class NodeProcess {
         NodeHttpSource source = new NodeHttpSource(node, snapshots, effectiveSettings);
         metrics.setClusterHealthSource(source::healthSample);
         return source;
-    }
-
-    /** A peer address cannot have port 0. The sockets ignore the substitute when they choose a free port. */
-    private static PeerAddress peerAddress(Address address) {
-        return new PeerAddress(address.host(), Math.max(1, address.port()));
     }
 
     private String advertised(Address bound) {
@@ -403,11 +310,12 @@ final class NodeProcess {
                 .toString();
     }
 
-    private NodePorts ports(Files files) {
+    private NodePorts ports(Files files, NodeTransportFactory transport) {
         List<LoopPorts> shards = new ArrayList<>();
-        loops.forEach(loop -> shards.add(new LoopPorts(loop, loop)));
+        threads.loops.forEach(loop -> shards.add(new LoopPorts(loop, loop)));
         LoopPorts writerPorts = new LoopPorts(
-                writer, (delayMillis, task) -> loops.get(0).schedule(delayMillis, () -> writer.execute(task)));
+                threads.writer,
+                (delayMillis, task) -> threads.control().schedule(delayMillis, () -> threads.writer.execute(task)));
         NodeMetrics recorders = NodeMetrics.of(metrics);
         return new NodePorts(
                 clock,
@@ -415,12 +323,12 @@ final class NodeProcess {
                 files,
                 shards,
                 writerPorts,
-                background,
-                cells,
-                readers,
-                adminExecutor,
+                threads.background,
+                threads.cells,
+                threads.readers,
+                threads.admin,
                 (directory, masksEntries) -> new MapDbRuns(files, directory, masksEntries),
-                this::transport,
+                transport,
                 recorders,
                 FatalStop::halt,
                 sizes -> sizes.scaledToMemory(jvm.heapBytes(), jvm.directBytes()),
@@ -429,39 +337,6 @@ final class NodeProcess {
                 traces == null ? SpanSink.NONE : traces.spans(),
                 ShardGuard.Probe.NONE,
                 jvm.maxRecordBytes());
-    }
-
-    private NodeTransport transport(ClusterSecret secret, Hello hello, HandshakePolicy policy) {
-        List<ShardPorts> shards = new ArrayList<>();
-        List<HostNameResolver> resolvers = new ArrayList<>();
-        for (EventLoop loop : loops) {
-            HostNameResolver resolver = new HostNameResolver(sockets.nameLookup(), clock, loop);
-            resolvers.add(resolver);
-            shards.add(new ShardPorts(
-                    loop,
-                    loop,
-                    resolver.network(wan == null ? sockets.network() : wan.network(sockets.network(), loop)),
-                    new KryoCodec(),
-                    randomness.fork("wire" + shards.size())));
-        }
-        Datagrams datagrams = wan == null ? sockets.datagrams() : wan.datagrams(sockets.datagrams(), loops.get(0));
-        SystemRandomness challenges = new SystemRandomness();
-        return new WireTransport(
-                new io.gramme.node.cluster.transport.wire.NodePorts(
-                        clock,
-                        secret,
-                        policy,
-                        () -> ByteBuffer.allocate(16)
-                                .putLong(challenges.nextLong())
-                                .putLong(challenges.nextLong())
-                                .array(),
-                        metrics.transport(),
-                        TransportConfig.DEFAULTS.withConnections(
-                                Math.max(MIN_PEER_CONNECTIONS, perLoop(connectionLimits.peers()))),
-                        memory),
-                shards,
-                resolvers.get(Shards.CONTROL).datagrams(datagrams),
-                hello);
     }
 
     /** Runs in the shutdown hook; the JVM waits for it. */
@@ -477,7 +352,7 @@ final class NodeProcess {
             LOG.info(
                     clean ? "{} stopped cleanly" : "{} is stopping without marking its data directory clean",
                     config.node().name());
-            sockets.close();
+            peers.close();
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
             LOG.warn(
                     "{} is stopping without marking its data directory clean: {}",
@@ -492,11 +367,7 @@ final class NodeProcess {
             if (traces != null) {
                 traces.close();
             }
-            readers.stop(Duration.ofSeconds(1));
-            vertx.close().toCompletionStage().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            for (ThreadExecutor executor : List.of(writer, background, cells, adminExecutor)) {
-                executor.stop(Duration.ofSeconds(1));
-            }
+            threads.stop(TIMEOUT);
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
             LOG.warn("{} could not stop all of its threads: {}", config.node().name(), e.toString());
         }

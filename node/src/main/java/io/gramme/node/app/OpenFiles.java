@@ -37,10 +37,7 @@ record OpenFiles(long limit, long open) {
      * @param admin the limit for the admin port
      * @param peers the limit for incoming peer connections
      */
-    record ConnectionLimits(int clients, int admin, int peers) {
-        /** The value before the limits have been computed. */
-        static final ConnectionLimits NONE = new ConnectionLimits(0, 0, 0);
-    }
+    record ConnectionLimits(int clients, int admin, int peers) {}
 
     /** Returns this process's current usage; unlimited if the system reports no limit. */
     static OpenFiles current() {

@@ -45,9 +45,10 @@ class WarningsReferenceTest {
             Logging 1 only the log is affected
             Membership 1 `shard-stuck`
             MetadataMap 1 the node fetches the map again
-            NodeProcess 3 the node is stopping, and its next start recovers; or only one connection has failed
+            NodeProcess 2 the node is stopping, and its next start recovers
             NodeRegions 1 follows the operator's own command
             NodeShard 1 passes on the alarms of ShardGuard and ShardRepair
+            NodeThreads 1 only one connection has failed
             Packing 2 the data stays readable, and damage is reported when it is read
             PeerLink 1 `unconnected`
             PeerLog 1 logs for the other classes of the transport; a key that is too large is among `failing-keys`
