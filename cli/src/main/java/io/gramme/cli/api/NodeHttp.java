@@ -1,16 +1,10 @@
 package io.gramme.cli.api;
 
 import io.gramme.cli.command.CliDirectory;
-import io.gramme.cli.command.CliVersion;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.client.GrammeClient;
-import io.gramme.client.GrammeException;
-import io.gramme.client.tls.TlsFault;
-import io.gramme.client.transport.RawRequest;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.Serial;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
@@ -20,20 +14,14 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.StringJoiner;
-import java.util.TreeMap;
-import java.util.concurrent.CompletionException;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,16 +36,11 @@ public final class NodeHttp {
     /** Added to the node's deadline, so that its more informative timeout response arrives first. */
     private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(3);
 
-    /** Extra time for creating the SDK client, which is slow on a busy machine. */
-    private static final Duration CLIENT_STARTUP_MARGIN = Duration.ofSeconds(10);
-
     /** A node that has resumed from a pause refuses changes for this long. */
     private static final Duration RECOVERY = Duration.ofSeconds(1);
 
-    private static final int CONNECT_TIMEOUT_MILLIS = 2000;
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
     private static final CliRequest PROBE_REQUEST = new CliRequest("HEAD", "/v1/ring", Map.of(), null);
-    private static final byte[] EMPTY_BODY = new byte[0];
     private static final String REPEAT_HEADER = "Gramme-Repeat";
 
     static final int WRONG_CLUSTER = 421;
@@ -69,8 +52,7 @@ public final class NodeHttp {
     private final Credentials credentials;
     private final EndpointOrder order;
     private final ReadTimeouts readTimeouts;
-    private @Nullable SSLSocketFactory socketFactory;
-    private @Nullable GrammeClient connections;
+    private HttpSender sender;
 
     /** @param timeout the deadline given to nodes; this client waits slightly longer */
     public NodeHttp(Duration timeout) {
@@ -92,6 +74,7 @@ public final class NodeHttp {
         this.readTimeouts = readTimeouts;
         this.timeout = timeout;
         this.credentials = credentials;
+        this.sender = new HttpSender(credentials, order, readTimeouts, null);
     }
 
     /** Creates a client that follows the advertised addresses of the cluster at these endpoints. */
@@ -112,14 +95,14 @@ public final class NodeHttp {
      */
     public NodeHttp over(GrammeClient client) {
         NodeHttp pooled = new NodeHttp(timeout, credentials, order, readTimeouts);
-        pooled.connections = client;
+        pooled.sender = new HttpSender(credentials, order, readTimeouts, client);
         return pooled;
     }
 
     /** Returns a client that sends no token. */
     NodeHttp anonymous() {
         NodeHttp anonymous = new NodeHttp(timeout, credentials.withToken(null), order, readTimeouts);
-        anonymous.socketFactory = socketFactory;
+        anonymous.sender = sender.anonymous();
         return anonymous;
     }
 
@@ -163,7 +146,7 @@ public final class NodeHttp {
         }
 
         /** Nothing in this client resends a change silently, so the node can report a definite outcome. */
-        private Map<String, String> headersToSend() {
+        Map<String, String> headersToSend() {
             boolean isUnmarkedChange = !isSafe() && !headers.containsKey(REPEAT_HEADER);
             return isUnmarkedChange
                     ? withHeaders(Map.of(REPEAT_HEADER, "false")).headers()
@@ -295,7 +278,7 @@ public final class NodeHttp {
     /** Prepares a GET whose response the caller reads as it arrives, and then disconnects. */
     public HttpURLConnection openStream(URI baseUri, String path, Duration maxSilence) throws IOException {
         guard().admit(baseUri, this);
-        return open(baseUri, CliRequest.get(path), maxSilence);
+        return sender.open(baseUri, CliRequest.get(path), maxSilence);
     }
 
     /** Returns {@code null} if the address does not respond promptly. */
@@ -421,11 +404,7 @@ public final class NodeHttp {
     CliResponse sendUnguarded(URI baseUri, CliRequest request, boolean isPatient) throws IOException {
         Duration limit = isPatient ? timeout.plus(TIMEOUT_MARGIN) : PROBE_TIMEOUT;
         try {
-            CliResponse response = connections != null && isPatient
-                    ? sendThrough(connections, baseUri, request, limit)
-                    : request.isPatch()
-                            ? sendPatch(baseUri, request, limit)
-                            : readResponse(baseUri, open(baseUri, request, limit));
+            CliResponse response = sender.send(baseUri, request, limit, !isPatient);
             order.onResponse(baseUri);
             startTimes().onResponse(response);
             guard().onResponse(request, response);
@@ -449,133 +428,7 @@ public final class NodeHttp {
         }
     }
 
-    private HttpURLConnection open(URI baseUri, CliRequest request, Duration readTimeout) throws IOException {
-        HttpURLConnection connection = (HttpURLConnection)
-                URI.create(origin(baseUri) + path(baseUri, request)).toURL().openConnection();
-        connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
-        long readTimeoutMillis = readTimeouts.of(baseUri, readTimeout).toMillis();
-        connection.setReadTimeout(Math.toIntExact(Math.min(readTimeoutMillis, Integer.MAX_VALUE)));
-        connection.setInstanceFollowRedirects(false);
-        connection.setUseCaches(false);
-        connection.setRequestMethod(request.method());
-        // Override the defaults: HttpURLConnection would prefer image types and send a duplicate header.
-        connection.setRequestProperty("Accept", "*/*");
-        connection.setRequestProperty("User-Agent", "gramme/" + CliVersion.version());
-
-        if (connection instanceof HttpsURLConnection https) {
-            https.setSSLSocketFactory(socketFactory());
-        }
-        headersToSend(baseUri, request, readTimeout).forEach(connection::setRequestProperty);
-        byte[] body = request.body();
-        if (body != null || !request.isSafe()) {
-            body = body == null ? EMPTY_BODY : body;
-            connection.setDoOutput(true);
-            // Streaming a body, even an empty one, stops HttpURLConnection from silently retrying the request.
-            connection.setFixedLengthStreamingMode(body.length);
-            try (OutputStream out = connection.getOutputStream()) {
-                out.write(body);
-            }
-        }
-        return connection;
-    }
-
-    private Map<String, String> headersToSend(URI baseUri, CliRequest request, Duration limit) {
-        Map<String, String> headers = new LinkedHashMap<>();
-        if (credentials.token() != null) {
-            headers.put("Authorization", "Bearer " + credentials.token());
-        }
-        CliRequest prepared = startTimes().add(baseUri, guard().identify(baseUri, request), limit);
-        (connections == null ? prepared.headersToSend() : prepared.headers())
-                .forEach((name, value) -> headers.put(name, headerValue(name, value)));
-        return headers;
-    }
-
-    /** Drops the line end that a value keeps when a script reads it from a file. */
-    private static String headerValue(String name, String value) {
-        if (value.strip().lines().count() > 1) {
-            throw CommandFailure.usage("the value for " + name + " contains a line break; remove it");
-        }
-        return value.strip();
-    }
-
-    private SSLSocketFactory socketFactory() {
-        SSLSocketFactory factory = socketFactory;
-        if (factory == null) {
-            try {
-                factory = credentials.loadTls().context().getSocketFactory();
-            } catch (GeneralSecurityException e) {
-                throw new CommandFailure(
-                        ExitCodes.ERROR, "TLS is not available in this Java runtime: " + e.getMessage());
-            }
-            socketFactory = factory;
-        }
-        return factory;
-    }
-
-    private static CliResponse readResponse(URI baseUri, HttpURLConnection connection) throws IOException {
-        int status = connection.getResponseCode();
-        if (status < 0) {
-            throw new IOException("the response is not HTTP");
-        }
-        InputStream in = status >= 400 ? connection.getErrorStream() : connection.getInputStream();
-        byte[] body = in == null ? EMPTY_BODY : in.readAllBytes();
-        return new CliResponse(baseUri, status, headers(connection), body);
-    }
-
-    private static Map<String, String> headers(HttpURLConnection connection) {
-        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        connection.getHeaderFields().forEach((name, values) -> {
-            if (name != null) {
-                headers.put(name, values.get(0));
-            }
-        });
-        return headers;
-    }
-
-    /** Sends a PATCH through the SDK, because {@code HttpURLConnection} does not support that method. */
-    private CliResponse sendPatch(URI baseUri, CliRequest patch, Duration limit) throws IOException {
-        Sdk.disableLogging();
-        try (GrammeClient client = Sdk.applyCredentials(GrammeClient.builder().endpoint(origin(baseUri)), credentials)
-                .build()) {
-            return sendThrough(client, baseUri, patch, limit.plus(CLIENT_STARTUP_MARGIN));
-        }
-    }
-
-    private CliResponse sendThrough(GrammeClient client, URI baseUri, CliRequest request, Duration limit)
-            throws IOException {
-        byte[] body = Objects.requireNonNullElse(request.body(), EMPTY_BODY);
-        RawRequest raw =
-                new RawRequest(request.method(), path(baseUri, request), headersToSend(baseUri, request, limit), body);
-        try {
-            return CliResponse.of(
-                    baseUri,
-                    client.exchange(URI.create(origin(baseUri)), raw, limit).join());
-        } catch (CompletionException e) {
-            if (e.getCause() instanceof GrammeException cause) {
-                TlsFault fault = TlsFault.of(cause).orElse(TlsFault.OTHER);
-                if (fault != TlsFault.OTHER) {
-                    throw TlsFailures.failure(baseUri, fault, "");
-                }
-                throw cause.outcome() == io.gramme.client.Outcome.NONE
-                        ? new ConnectException(cause.getMessage())
-                        : new IOException(cause.getMessage());
-            }
-            throw e;
-        }
-    }
-
     static String origin(URI baseUri) {
         return baseUri.getScheme() + "://" + baseUri.getRawAuthority();
-    }
-
-    /** Appends the target node to the path, unless the path already names one, as a task's address does. */
-    private static String path(URI baseUri, CliRequest request) {
-        String nodeQuery = baseUri.getRawQuery();
-        String path = request.path();
-        int queryStart = path.indexOf('?');
-        if (nodeQuery == null || (queryStart >= 0 && path.indexOf(NODE_PARAMETER, queryStart) >= 0)) {
-            return path;
-        }
-        return path + (queryStart < 0 ? '?' : '&') + nodeQuery;
     }
 }

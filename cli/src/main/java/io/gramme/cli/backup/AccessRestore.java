@@ -25,7 +25,7 @@ final class AccessRestore {
         try {
             return catalog.readTokens();
         } catch (BackupException e) {
-            throw Restore.refusal(
+            throw RestoreJob.refusal(
                     String.valueOf(e.getMessage()), "pass the newest key file, or restore without --tokens");
         }
     }
@@ -37,7 +37,7 @@ final class AccessRestore {
             saved = catalog.highestToken();
         } catch (BackupException e) {
             if (!noStrong && cluster.hasStrongKeys()) {
-                throw Restore.refusal(
+                throw RestoreJob.refusal(
                         String.valueOf(e.getMessage()),
                         "pass the newest key file, or leave the strong keys out with --no-strong");
             }
@@ -56,7 +56,7 @@ final class AccessRestore {
         }
         long nowMillis = cluster.timeMillis();
         if (nowMillis < neededMillis) {
-            throw Restore.refusal(
+            throw RestoreJob.refusal(
                     "the cluster's clock shows " + PointInTime.format(nowMillis) + ", but must be past "
                             + PointInTime.format(neededMillis) + ", or new locks would get lower fencing tokens than "
                             + highest + ", the highest that the backup may cover",

@@ -57,7 +57,8 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--until",
             paramLabel = "TIME",
-            description = "With --in-place, spares keys that changed after this time, which is after the accident.")
+            description = "With --in-place, leaves keys that changed after this time as they are. Pass the"
+                    + " time at which the mistake ended, to keep the writes made since.")
     @Nullable
     String until;
 
@@ -74,7 +75,8 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Option(
             names = "--shift-ttl",
-            description = "Gives expiring values the lifetime that they had left at that time, from their write.")
+            description = "Gives each expiring value the lifetime that it had left at the selected time,"
+                    + " counted from when the restore writes it. By default, values keep their expiry times.")
     boolean shiftTtl;
 
     @Option(
@@ -130,7 +132,7 @@ final class RestoreCommand implements Callable<Integer> {
                 "--into takes the name of a bucket, not '" + into + "'");
         require(inPlace || (until == null && !noUndo), "--until and --no-undo apply only to --in-place");
         require(!strong || !noStrong, "give either --strong or --no-strong");
-        return backup.withRepository(cli, repository -> new Restore(cli, this, repository).run());
+        return backup.withRepository(cli, repository -> new Restore(new RestoreJob(cli, this, repository)).run());
     }
 
     /** The bucket into which a saved bucket is restored. */

@@ -64,7 +64,7 @@ final class SettingsRestore {
         boolean isLowered = !wanted.equals(saved.of(bucket));
         String siblings = SavedSettings.siblingsOf(wanted);
         if (!siblings.equals(SavedSettings.siblingsOf(live)) && (command.inPlace || live.has("siblings"))) {
-            throw Restore.refusal(
+            throw RestoreJob.refusal(
                     "the bucket " + target + " has siblings=" + SavedSettings.siblingsOf(live) + ", which is"
                             + " permanent, but the saved bucket has siblings=" + siblings,
                     "restore it into a new bucket with --into BUCKET");
