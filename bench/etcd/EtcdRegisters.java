@@ -75,16 +75,6 @@ public final class EtcdRegisters implements Registers<Long> {
         return limit(locks.lock(bytes(name), lease).thenCompose(held -> locks.unlock(held.getKey())));
     }
 
-    /** Each worker has its own lease, because etcd regards all requests of one lease as the same holder. */
-    @Override
-    public ContendedLock lock(String name) {
-        long ownLease = limit(client.getLeaseClient().grant(LEASE_SECONDS)).join().getID();
-        return () -> {
-            ByteSequence held = limit(locks.lock(bytes(name), ownLease)).join().getKey();
-            return () -> limit(locks.unlock(held)).join();
-        };
-    }
-
     private static ByteSequence bytes(String text) {
         return ByteSequence.from(text, StandardCharsets.UTF_8);
     }

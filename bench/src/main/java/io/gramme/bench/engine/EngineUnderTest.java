@@ -16,7 +16,6 @@ import io.gramme.node.store.storage.engine.EngineEvents;
 import io.gramme.node.store.storage.engine.EngineMeter;
 import io.gramme.node.store.storage.engine.EnginePorts;
 import io.gramme.node.store.storage.engine.EngineSettings;
-import io.gramme.node.store.storage.engine.IndexGroups;
 import io.gramme.node.store.storage.mapdb.MapDbRuns;
 import io.gramme.node.store.tree.TreeKey;
 import io.gramme.ring.Key;
@@ -24,21 +23,19 @@ import io.gramme.ring.Partitions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** A storage engine on a real disk, with one thread per shard, for use by the benchmarks. */
+/** A storage engine on a real disk, with one shard. */
 final class EngineUnderTest implements AutoCloseable {
     static final Partitions PARTITIONS = new Partitions(256);
     private static final int QUEUE_CAPACITY = 1 << 20;
 
     final Engine engine;
-    final int shards;
-    final List<ThreadExecutor> loops = new ArrayList<>();
+    final ThreadExecutor loop = executor("shard");
     private final ThreadExecutor writer = executor("log-writer");
     private final ThreadExecutor background = executor("background");
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -47,21 +44,15 @@ final class EngineUnderTest implements AutoCloseable {
         return thread;
     });
 
-    EngineUnderTest(Path directory, int shards) throws IOException {
-        this.shards = shards;
+    EngineUnderTest(Path directory) throws IOException {
         NioFiles files = new NioFiles(directory);
-        List<SerialExecutor> shardLoops = new ArrayList<>();
-        for (int i = 0; i < shards; i++) {
-            loops.add(executor("shard-" + i));
-            shardLoops.add(loops.get(i));
-        }
         Timers timers = (delayMillis, task) -> {
             var handle = scheduler.schedule(() -> writer.execute(task), delayMillis, TimeUnit.MILLISECONDS);
             return () -> handle.cancel(false);
         };
         EnginePorts ports = new EnginePorts(
                 files,
-                shardLoops,
+                List.<SerialExecutor>of(loop),
                 writer,
                 timers,
                 background,
@@ -76,7 +67,7 @@ final class EngineUnderTest implements AutoCloseable {
                 Runnable::run,
                 Compression.NONE,
                 new StoredUsage());
-        engine = Engine.open(EngineSettings.of(PARTITIONS, new TreeKey(1, 2), shards), ports);
+        engine = Engine.open(EngineSettings.of(PARTITIONS, new TreeKey(1, 2), 1), ports);
     }
 
     private static ThreadExecutor executor(String name) {
@@ -84,10 +75,6 @@ final class EngineUnderTest implements AutoCloseable {
             failure.printStackTrace();
             Runtime.getRuntime().halt(1);
         });
-    }
-
-    int shardOf(Key key) {
-        return IndexGroups.shardOf(IndexGroups.ofPartition(PARTITIONS.of(key)), shards);
     }
 
     /** Returns the key with the given number. */
@@ -104,26 +91,6 @@ final class EngineUnderTest implements AutoCloseable {
         return storage.read(KeySpace.LIVE, key);
     }
 
-    /** Blocks until every executor has run the tasks that were queued before this call. */
-    void drain() throws InterruptedException {
-        List<ThreadExecutor> executors = new ArrayList<>(loops);
-        executors.add(writer);
-        executors.add(background);
-        CountDownLatch drained = new CountDownLatch(executors.size());
-        executors.forEach(executor -> executor.execute(drained::countDown));
-        drained.await();
-    }
-
-    /** Waits until background work has ended, that is, until all executors drain promptly 20 times in succession. */
-    void awaitQuiet() throws InterruptedException {
-        for (int fastRounds = 0; fastRounds < 20; ) {
-            long startNanos = System.nanoTime();
-            drain();
-            fastRounds = System.nanoTime() - startNanos < 5_000_000 ? fastRounds + 1 : 0;
-            Thread.sleep(20);
-        }
-    }
-
     @Override
     public void close() {
         CountDownLatch closed = new CountDownLatch(1);
@@ -132,10 +99,7 @@ final class EngineUnderTest implements AutoCloseable {
             if (!closed.await(1, TimeUnit.MINUTES)) {
                 throw new IllegalStateException("the engine did not close");
             }
-            List<ThreadExecutor> executors = new ArrayList<>(loops);
-            executors.add(writer);
-            executors.add(background);
-            for (ThreadExecutor executor : executors) {
+            for (ThreadExecutor executor : List.of(loop, writer, background)) {
                 executor.stop(Duration.ofSeconds(10));
             }
         } catch (InterruptedException e) {

@@ -144,16 +144,16 @@ public final class KillLoop {
 
         void run() throws Exception {
             long startNanos = System.nanoTime();
-            EngineUnderTest node = new EngineUnderTest(directory, 1);
+            EngineUnderTest node = new EngineUnderTest(directory);
             double startSeconds = (System.nanoTime() - startNanos) / 1e9;
             CountDownLatch verified = new CountDownLatch(1);
-            node.loops.get(0).execute(() -> {
+            node.loop.execute(() -> {
                 verify(node.engine.storage(0));
                 verified.countDown();
             });
             verified.await();
             System.out.printf(Locale.ROOT, "ready %.2f%n", startSeconds);
-            node.loops.get(0).execute(() -> {
+            node.loop.execute(() -> {
                 for (int i = 0; i < OUTSTANDING; i++) {
                     put(node.engine.storage(0));
                 }

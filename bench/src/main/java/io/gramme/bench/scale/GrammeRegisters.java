@@ -5,7 +5,6 @@ import io.gramme.client.AsyncStrongBucket;
 import io.gramme.client.Codec;
 import io.gramme.client.GrammeClient;
 import io.gramme.client.Lease;
-import io.gramme.client.Locks;
 import io.gramme.client.PreconditionFailedException;
 import io.gramme.client.StrongValue;
 import java.time.Duration;
@@ -16,7 +15,6 @@ import java.util.concurrent.CompletionException;
 /** Registers as strong keys and locks. */
 final class GrammeRegisters implements Registers<StrongValue<byte[]>> {
     private static final Duration LEASE = Duration.ofSeconds(60);
-    private static final Duration MAX_WAIT = Duration.ofMinutes(10);
 
     private final GrammeClient client;
     private final AsyncStrongBucket<String, byte[]> bucket;
@@ -72,12 +70,6 @@ final class GrammeRegisters implements Registers<StrongValue<byte[]>> {
                         throw new IllegalStateException("a lease was lost");
                     }
                 });
-    }
-
-    @Override
-    public ContendedLock lock(String name) {
-        Locks blocking = client.locks(MeasuredCluster.BUCKET);
-        return () -> blocking.acquire(name, LEASE, MAX_WAIT)::close;
     }
 
     @Override

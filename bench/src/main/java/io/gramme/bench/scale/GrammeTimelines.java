@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Timelines in collections whose sort key is the time. */
-final class GrammeTimelines implements Timelines {
+final class GrammeTimelines {
     private final AsyncBucket<String, byte[]> bucket;
     private final WriteOptions toAllReplicas;
 
@@ -19,14 +19,12 @@ final class GrammeTimelines implements Timelines {
         this.toAllReplicas = cluster.toAllReplicas();
     }
 
-    @Override
-    public CompletableFuture<?> put(String key, long time, byte[] value) {
-        return bucket.items(key, SortKeys.longs()).put(time, value, Context.none(), toAllReplicas);
-    }
+    /** A value and its time. */
+    record Entry(long time, byte[] value) {}
 
-    @Override
-    public CompletableFuture<List<Entry>> latest(String key, int limit) {
-        return read(key, Range.all().reversed(), limit);
+    /** Writes a value to all three replicas. */
+    CompletableFuture<?> put(String key, long time, byte[] value) {
+        return bucket.items(key, SortKeys.longs()).put(time, value, Context.none(), toAllReplicas);
     }
 
     /** Reads the first items of a range, from as many pages as that takes. */

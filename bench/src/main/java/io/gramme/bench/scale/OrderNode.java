@@ -22,11 +22,8 @@ final class OrderNode implements AutoCloseable {
     final MeasuredCluster cluster;
     private final AsyncBucket<String, byte[]> bucket;
 
-    OrderNode(BenchmarkRun run, BenchmarkRun.Build build, boolean compresses) {
+    OrderNode(BenchmarkRun run, BenchmarkRun.Build build) {
         cluster = run.cluster(build, 1);
-        if (!compresses) {
-            cluster.first().set("storage.compression", "false");
-        }
         cluster.start().createBucket(BUCKET, "lww");
         bucket = cluster.bucket(BUCKET).async();
     }
@@ -46,11 +43,6 @@ final class OrderNode implements AutoCloseable {
 
     /** Does what {@code gramme node compact} does. */
     void compact() throws IOException {
-        awaitTask(startCompaction());
-    }
-
-    /** Returns the id of the task. */
-    String startCompaction() throws IOException {
         RawAnswer response = cluster.nodes
                 .client()
                 .exchange(
@@ -62,13 +54,10 @@ final class OrderNode implements AutoCloseable {
         if (response.status() != 202) {
             throw new IOException("the compaction did not start: " + task);
         }
-        return task.path("id").asText();
-    }
-
-    void awaitTask(String id) {
+        String id = task.path("id").asText();
         Await.until("the compaction did not finish", COMPACTION_TIMEOUT, () -> {
-            JsonNode task = cluster.nodes.adminJson(cluster.first(), "/v1/admin/tasks/" + id);
-            return task.path("state").asText().equals("done") ? "" : task.toString();
+            JsonNode current = cluster.nodes.adminJson(cluster.first(), "/v1/admin/tasks/" + id);
+            return current.path("state").asText().equals("done") ? "" : current.toString();
         });
     }
 

@@ -1,6 +1,6 @@
 package io.gramme.bench.scale;
 
-import io.gramme.bench.scale.Timelines.Entry;
+import io.gramme.bench.scale.GrammeTimelines.Entry;
 import io.gramme.client.Bucket;
 import io.gramme.client.Items;
 import io.gramme.client.Range;

@@ -27,15 +27,6 @@ public interface Registers<V> extends AutoCloseable {
     /** Acquires a lock that must be free, and releases it. */
     CompletableFuture<?> lockAndRelease(String name);
 
-    /** Returns one worker's access to a lock, as a separate process would have it. */
-    ContendedLock lock(String name);
-
-    /** A lock whose calls block. Used by one thread. */
-    interface ContendedLock {
-        /** Waits for the lock, and returns the action that releases it. */
-        Runnable acquire();
-    }
-
     /** Returns whether a change that failed for this reason may have been applied. */
     default boolean isOutcomeUnknown(Throwable failure) {
         return true;

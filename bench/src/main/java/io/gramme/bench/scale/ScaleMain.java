@@ -7,50 +7,28 @@ import java.util.stream.Stream;
 /** The command {@code bench/run scale}. */
 public final class ScaleMain {
     private static final List<Scenario> SCENARIOS = List.of(
-            new Scenario(
-                    "overwrites",
-                    "keys=400000 value-bytes=1000 seconds=600 max-mb=15000",
-                    DiskUsageScenarios::overwrites),
-            new Scenario("expiry", "keys=100000 value-bytes=10000 ttl=90 seconds=600", DiskUsageScenarios::expiry),
             new Scenario("rebuild", "keys=10000000 value-bytes=100 heap-mb=256 max-seconds=1200", RebuildScenario::run),
-            new Scenario(
-                    "uncached",
-                    "keys=2000000 value-bytes=1000 delay-micros=1000 rate=500 warm=30 rounds=3 seconds=15",
-                    UncachedScenario::run),
             new Scenario("start", StartScenario.DEFAULTS, StartScenario::run),
-            new Scenario("purge", PurgeScenario.DEFAULTS, PurgeScenario::run),
             new Scenario(
                     "replace", "keys=120000 value-bytes=4000 warm=45 seconds=12 max-seconds=100", ReplaceScenario::run),
             new Scenario("overload", OverloadScenario.DEFAULTS, OverloadScenario::run),
             new Scenario("quiet", QuietScenario.DEFAULTS, QuietScenario::run),
-            new Scenario(
-                    "keys",
-                    "keys=10000000 value-bytes=100 warm=45 rounds=5 seconds=15",
-                    SpeedScenarios::compareKeyCounts),
             new Scenario("gets", "value-bytes=1000 warm=45 rounds=3 seconds=10", CpuScenarios::gets),
             new Scenario(
                     "requests", "keys=50000 value-bytes=1000 warm=150 rounds=3 seconds=12", CpuScenarios::requests),
             new Scenario(
-                    "lists", "keys=1000000 few=1000 value-bytes=100 warm=60 rounds=10 seconds=1", ListsScenario::run),
-            new Scenario(
                     "ranges",
                     "keys=1000000 deleted=200000 value-bytes=100 warm=60 rounds=8 seconds=1",
                     RangesScenario::run),
-            new Scenario(
-                    "latest",
-                    "keys=1000 items=200 value-bytes=100 warm=100 rounds=6 seconds=8",
-                    LatestItemsScenario::run),
             new Scenario("bulk", BulkScenario.DEFAULTS, BulkScenario::run),
             new Scenario("scans", ScansScenario.DEFAULTS, ScansScenario::run),
             new Scenario("growth", GrowthScenario.DEFAULTS, GrowthScenario::run),
             new Scenario("space", SpaceScenario.DEFAULTS, SpaceScenario::run),
             new Scenario("tail", TailScenario.DEFAULTS, TailScenario::run),
             new Scenario("strong", StrongScenario.DEFAULTS, StrongScenario::run),
-            new Scenario("locks", LocksScenario.DEFAULTS, LocksScenario::run),
             new Scenario("documents", DocumentsScenario.DEFAULTS, DocumentsScenario::run),
             new Scenario("feed", FeedScenario.DEFAULTS, FeedScenario::run),
             new Scenario("backup", BackupScenario.DEFAULTS, BackupScenario::run),
-            new Scenario("indexes", IndexesScenario.DEFAULTS, IndexesScenario::run),
             new Scenario("regions", RegionsScenario.DEFAULTS, RegionsScenario::run));
 
     private ScaleMain() {}

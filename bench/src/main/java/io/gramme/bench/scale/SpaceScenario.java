@@ -14,10 +14,9 @@ import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Compares the disk space that orders take in Gramme and in Cassandra, and measures the cost of compression. */
+/** Compares the disk space that orders take in Gramme and in Cassandra. */
 final class SpaceScenario {
-    static final String DEFAULTS = "scenes=disk,speed against=cassandra sizes=270,1000,10000 keys=300000,1000000,30000"
-            + " trial-keys=50000 warm=60 rounds=6";
+    static final String DEFAULTS = "against=cassandra sizes=270,1000,10000 keys=300000,1000000,30000";
 
     private static final int VERIFIED_KEYS = 1_000;
 
@@ -53,13 +52,7 @@ final class SpaceScenario {
     }
 
     static void run(BenchmarkRun run) throws IOException, InterruptedException, ReflectiveOperationException {
-        List<String> scenes = run.names("scenes", List.of("disk", "speed"));
-        if (scenes.contains("disk")) {
-            new SpaceScenario(run).measureDisks();
-        }
-        if (scenes.contains("speed")) {
-            new PackingCost(run).measure();
-        }
+        new SpaceScenario(run).measureDisks();
     }
 
     private void measureDisks() throws IOException, InterruptedException, ReflectiveOperationException {
@@ -96,7 +89,7 @@ final class SpaceScenario {
 
     private void measureGramme(BenchmarkRun.Build build, Orders orders) throws IOException {
         String name = run.builds.size() == 1 ? "Gramme" : "Gramme, " + build.name();
-        try (OrderNode node = new OrderNode(run, build, true)) {
+        try (OrderNode node = new OrderNode(run, build)) {
             orders.write(node::put);
             node.compact();
             for (int i = 0; i < orders.count; i += Math.max(1, orders.count / VERIFIED_KEYS)) {

@@ -6,7 +6,7 @@ import io.gramme.node.replication.repair.ExchangeCost.Cost;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The bounds on the cost of an exchange. {@code ./chaos/run exchanges} prints the figures. */
+/** The bounds on the cost of an exchange. */
 @Tag("full")
 class ExchangeCostTest {
     @Test
