@@ -34,6 +34,14 @@ public record CliRunner(Path distribution, Path directory, Map<String, String> e
             return read(stdout);
         }
 
+        /** Waits for the command, which must succeed, and returns its output. */
+        public String outputOfSuccess() {
+            if (exitCode() != 0) {
+                throw new AssertionError(line + " exited with code " + exitCode() + ": " + errors() + output());
+            }
+            return output();
+        }
+
         public String errors() {
             return read(stderr);
         }
@@ -61,10 +69,7 @@ public record CliRunner(Path distribution, Path directory, Map<String, String> e
     /** Runs a command, which must succeed. The parameters are those of {@link #start}. */
     public Command run(String words, Object... arguments) throws IOException {
         Command command = start(words, arguments);
-        if (command.exitCode() != 0) {
-            throw new AssertionError(command.line + " exited with code " + command.exitCode() + ": " + command.errors()
-                    + command.output());
-        }
+        command.outputOfSuccess();
         return command;
     }
 

@@ -12,6 +12,7 @@ import io.gramme.testkit.RealNode;
 import io.gramme.testkit.ReleasedSdk;
 import io.gramme.testkit.load.Load;
 import io.gramme.testkit.load.PhaseStats;
+import io.gramme.testkit.real.ProxyProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URL;
@@ -106,7 +107,7 @@ final class Applications implements AutoCloseable {
         return olderSdk.usesStreams();
     }
 
-    void addProxyApplication(Haproxy proxy, int perSecond) {
+    void addProxyApplication(ProxyProcess proxy, int perSecond) {
         HttpApplication application =
                 HttpApplication.roundRobin(HttpClient.newBuilder(), List.of(proxy.address()), Map.of());
         add("HTTP behind HAProxy", new GapTracker(application), "by-the-proxy", perSecond / 3);

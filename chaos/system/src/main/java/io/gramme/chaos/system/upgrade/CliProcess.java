@@ -1,67 +1,37 @@
 package io.gramme.chaos.system.upgrade;
 
-import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
+import io.gramme.testkit.load.CliRunner;
 import io.gramme.testkit.load.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Runs the CLI of the newer release as a process. */
 final class CliProcess {
-    private static final Duration TIMEOUT = Duration.ofMinutes(5);
-
-    private final Path home;
+    private final CliRunner runner;
     private final RealCluster cluster;
 
     CliProcess(Path home, RealCluster cluster) {
-        this.home = home;
+        this.runner = new CliRunner(home, cluster.directory().resolve("tool"), Map.of());
         this.cluster = cluster;
     }
 
     /** Runs a command, which must succeed, and returns its output. */
-    String run(String... args) {
-        return awaitOutput(start(args));
+    String run(String words) {
+        return start(words).outputOfSuccess();
     }
 
-    private Process start(String... args) {
-        List<String> command =
-                new ArrayList<>(List.of(home.resolve("bin/gramme").toString()));
-        command.addAll(List.of(args));
-        command.addAll(
-                List.of("-e", cluster.node(1).data() + "," + cluster.node(2).data()));
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(outputFile().toFile());
-        builder.environment().keySet().removeIf(key -> key.startsWith("GRAMME_"));
-        builder.environment()
-                .put("GRAMME_DIR", cluster.directory().resolve("tool").toString());
+    private CliRunner.Command start(String words, Object... arguments) {
         try {
-            return builder.start();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private Path outputFile() {
-        return cluster.directory().resolve("tool.log");
-    }
-
-    private String awaitOutput(Process process) {
-        Await.until("the CLI did not exit", TIMEOUT, () -> process.isAlive() ? "still running" : "");
-        try {
-            String output = Files.readString(outputFile(), StandardCharsets.UTF_8);
-            if (process.exitValue() != 0) {
-                throw new AssertionError("the CLI exited with code " + process.exitValue() + ": " + output);
-            }
-            return output;
+            return runner.start(
+                    words + " -e " + cluster.node(1).data() + ","
+                            + cluster.node(2).data(),
+                    arguments);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -77,8 +47,8 @@ final class CliProcess {
         Path markerPrefix = cluster.directory().resolve("restart-");
         String command =
                 "touch '" + markerPrefix + "{node}'; while [ -e '" + markerPrefix + "{node}' ]; do sleep 0.1; done";
-        Process process = start("cluster", "restart", "--rolling", "--yes", "--command", command);
-        while (process.isAlive()) {
+        CliRunner.Command restart = start("cluster restart --rolling --yes", "--command", command);
+        while (restart.process().isAlive()) {
             for (RealNode node : cluster.nodes()) {
                 Path marker = Path.of(markerPrefix + node.name());
                 if (Files.exists(marker)) {
@@ -90,6 +60,6 @@ final class CliProcess {
             }
             Threads.sleep(100);
         }
-        System.out.println(awaitOutput(process).strip().indent(8).stripTrailing());
+        System.out.println(restart.outputOfSuccess().strip().indent(8).stripTrailing());
     }
 }

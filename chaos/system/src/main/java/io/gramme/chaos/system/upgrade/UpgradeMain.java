@@ -1,6 +1,7 @@
 package io.gramme.chaos.system.upgrade;
 
 import io.gramme.chaos.system.SystemCheck;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -16,7 +17,7 @@ public final class UpgradeMain {
     }
 
     /** Runs the test. Keeps the nodes' logs if it fails or throws. */
-    private static boolean runUpgrade(UpgradeOptions options) {
+    private static boolean runUpgrade(UpgradeOptions options) throws IOException {
         boolean passed = false;
         UpgradeRun run =
                 new UpgradeRun(new UpgradeRun.Releases(releaseDirectory("old"), releaseDirectory("new")), options);

@@ -8,6 +8,8 @@ import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
 import io.gramme.testkit.load.Threads;
+import io.gramme.testkit.real.ProxyProcess;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +72,7 @@ final class UpgradeRun implements AutoCloseable {
     }
 
     /** Returns whether all checks passed. */
-    boolean run() {
+    boolean run() throws IOException {
         cluster.nodes().forEach(node -> node.release(releases.older).start());
         cluster.awaitReady();
         log("three nodes of the older release are ready");
@@ -78,7 +80,7 @@ final class UpgradeRun implements AutoCloseable {
         documents.write();
         indexes.write();
         log("wrote %d keys", options.keys());
-        try (Haproxy proxy = Haproxy.start(cluster);
+        try (ProxyProcess proxy = ProxyProcess.asRecommended(cluster, ProxyProcess.Program.HAPROXY);
                 Applications apps = new Applications(cluster, options, releases.older)) {
             applications = apps;
             apps.addProxyApplication(proxy, options.requestsPerSecond());
@@ -157,7 +159,7 @@ final class UpgradeRun implements AutoCloseable {
     private void restartWithCounters(Applications apps) {
         strong.expectRefusals("strong-disabled");
         measureStep("strong keys enabled", () -> {
-            log("  %s", cli.run("cluster", "enable", "strong", "--yes").strip());
+            log("  %s", cli.run("cluster enable strong --yes").strip());
             strong.awaitEnabled();
         });
         int rate = options.requestsPerSecond() / 2;
@@ -179,7 +181,7 @@ final class UpgradeRun implements AutoCloseable {
             lists.slowDownIndexBuild();
         }
         measureStep("feature level raised", () -> {
-            log("  %s", cli.run("cluster", "upgrade", "--yes").strip());
+            log("  %s", cli.run("cluster upgrade --yes").strip());
             Threads.sleep(3_000);
         });
         expectLevel(FeatureLevel.NEWEST);
