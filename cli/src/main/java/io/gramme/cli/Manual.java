@@ -139,8 +139,9 @@ final class Manual {
                 ## Several endpoints
 
                 A command uses the first endpoint that serves it, and skips nodes that are unreachable, starting, drained or cut off.
-                If a node does not respond in time, a read is sent to the next endpoint. A write is sent only to a node that
-                has just responded, if there is one. If the write then times out, it is not repeated, and the exit code is 6.
+                If a node does not respond in time, a read is sent to the next endpoint. A write is not, because it could be
+                applied twice. The command therefore sends a write to a node that has just responded, if there is one. If the
+                write times out, the exit code is 6.
 
                 A change of a strong key or a lock is repeated after up to two failures, and is still applied at most once. If it
                 fails with exit code 6, its outcome is unknown, and `gramme get --strong --settle` shows the result. After any

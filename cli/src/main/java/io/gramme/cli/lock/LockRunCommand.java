@@ -44,8 +44,8 @@ import picocli.CommandLine.Spec;
                     + " code is 76. They get the same signals if gramme crashes or is killed.",
             "If gramme gets SIGTERM, so do they all, and the lock is kept until they exit. SIGUSR1 and SIGUSR2 are passed"
                     + " to the command alone. On a terminal, Ctrl-C is left to the command.",
-            "The command outlives the lease while gramme is paused, and so do processes that it leaves running, which"
-                    + " cause a warning. Only the token protects data from them: see put --fence."
+            "If gramme is paused, the lease can expire while the command still runs. Processes that the command leaves"
+                    + " running also continue without the lock, and cause a warning. Only the token protects data from them: see put --fence."
         })
 final class LockRunCommand implements Callable<Integer> {
     static final String SYNOPSIS = "gramme lock run B/NAME [--ttl TIME] [--wait TIME] [--owner TEXT] -- COMMAND...";

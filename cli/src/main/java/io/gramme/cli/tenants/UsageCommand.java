@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
         name = "usage",
         description = {
             "Shows the keys, bytes, requests and quota of each bucket in this region, with or without settings.",
-            "Sizes are those of one uncompressed copy. A quota counts SIZE, less the bookkeeping of the records, and INDEXES."
+            "Sizes are those of one uncompressed copy. The columns SIZE and INDEXES count towards the quota,"
+                    + " except for the request ids, receipts and version vectors in SIZE."
                     + " Requests and refusals count since each node started. A bucket"
                     + " is refused on a node at 100 percent of that node's part of the quota."
         })

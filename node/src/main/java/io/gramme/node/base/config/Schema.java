@@ -197,8 +197,8 @@ final class Schema {
             "replication.hedgeReadsFrom",
             ValueTypes.integer(0, 1_000_000),
             "1000",
-            "Reads per second from which a shard first queries only `r` owners. It queries the others if a response"
-                    + " is late, fails or differs.");
+            "Saves messages under load: at this many reads per second or more, a shard sends each read to only `r` owners"
+                    + " instead of all. It queries the others if a response is late, fails or differs.");
     static final Setting<Integer> PARTITIONS = add(
             "replication.partitions",
             ValueTypes.powerOfTwo(1, 4_096),
@@ -238,8 +238,8 @@ final class Schema {
             "storage.maxHeadroom",
             ValueTypes.optionalSize("1GiB", "16TiB"),
             "",
-            "Free space with which writes are accepted even above `highWatermark`, for a large disk that other files"
-                    + " fill. `gramme local` sets 1GiB.");
+            "While at least this much space is free, the node accepts writes even above `highWatermark`. Use it on a"
+                    + " large disk that other files fill. `gramme local` sets 1GiB.");
 
     static final Setting<Boolean> COMPRESSION = add(
             "storage.compression",
@@ -282,8 +282,9 @@ final class Schema {
             "repair.throttle",
             ValueTypes.rate("64KiB/s", "10GiB/s"),
             "128MiB/s",
-            "Maximum combined rate of all background work; compaction bytes count one eighth. While the node serves"
-                    + " requests, transfers and repair get half of it. `gramme repair throttle` changes it on running nodes.");
+            "Maximum combined rate of all background work. Only one eighth of the bytes that compaction processes"
+                    + " counts towards it. While the node serves requests, transfers and repair get half of it."
+                    + " `gramme repair throttle` changes it on running nodes.");
 
     static final Setting<Duration> REGIONS_MAX_LAG = add(
             "regions.maxLag",

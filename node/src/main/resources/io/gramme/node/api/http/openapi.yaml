@@ -41,11 +41,14 @@ info:
     `Gramme-Since` for the next strong change. `docs/reference/client-rules.md` has the rules for a correct client.
 
     Any change, on either port, that cannot start within its timeout fails with 504 `quorum-timeout` and the outcome `none`.
-    It may also have a `Gramme-Start-By`, if responses carry the node's time in `Gramme-Clock`, as they do from feature level
+    To keep an abandoned attempt from running later, a client can set an earlier start time in `Gramme-Start-By`. It computes
+    that time from the node's clock, which responses report in `Gramme-Clock`. Every change accepts it from feature level
     7 on. Below that level, older nodes accept a start time only on a single write of a plain key, item or document.
 
-    `/v1/ring` returns the cluster's id in `Gramme-Cluster`. Before authentication, a data request with another id in that
-    header fails with 421 `wrong-cluster`, and `OPTIONS /v1/ring` with the right one returns it.
+    `/v1/ring` returns the cluster's id in `Gramme-Cluster`. A client sends that id with its requests, so that it notices if an
+    address leads to another cluster: a data request with a different id fails with 421 `wrong-cluster`, even before
+    authentication. To check a node without sending a token, send the id with `OPTIONS /v1/ring`, which returns it if it
+    matches.
 
     If a request has a `Gramme-Timing` header with any value, the response's `Server-Timing` header breaks down the latency
     by replica. Nodes that export traces honour `traceparent` (W3C Trace Context).
@@ -172,8 +175,9 @@ paths:
         Its `Content-Type` selects the format:
 
         - `application/merge-patch+json` is a JSON Merge Patch (RFC 7396): it sets fields, and `null` removes one.
-        - `application/vnd.gramme.patch+json` is an object with any of the following members. The first four apply from the
-          outermost field inwards, and the others then in this order. `unset`, `replace`, `set` and `renew` need feature level 5.
+        - `application/vnd.gramme.patch+json` is an object with any of the following members. The node applies `merge`,
+          `unset`, `replace` and `set` first, outer fields before inner ones, and then `remove`, `add`, `inc` and `renew`, in
+          that order. `unset`, `replace`, `set` and `renew` need feature level 5.
 
         | member | example | effect |
         |---|---|---|
@@ -838,8 +842,8 @@ paths:
         request at any node with `next` as `cursor`. You can retry a failed step, or start again without a cursor.
 
         A clear is not atomic. Each key is deleted with the context that the step read, so a concurrent write survives,
-        unless the bucket is last-writer-wins and the delete is later. A document whose counter changes meanwhile is
-        deleted as a second read shows it.
+        unless the bucket is last-writer-wins and the delete is later. If a document's counter changes between the read and
+        the delete, the step reads the document again and deletes that newer state.
 
         A step needs R or W owners, whichever is more, in each region that `regions` or the bucket's `writeRegions` requires.
         It repeats earlier deletes that missed this quorum, without counting them.
@@ -912,8 +916,9 @@ paths:
         | `silent` | The ring members that do not respond. |
 
         With `Accept: text/event-stream`, the same documents are server-sent events. Each event is named after its `type`, and
-        only cursors have an `id`, so a browser's `EventSource` resumes by itself. It would give up after an error status, so it
-        receives 410, 429, 503 and 504 as 200 with one `error` event. The node recognises it by exactly this `Accept` together
+        only cursors have an `id`, so a browser's `EventSource` resumes by itself. An `EventSource` stops reconnecting after an error
+        status, so instead of 410, 429, 503 and 504 the node sends it status 200 with one `error` event. The node recognises an
+        `EventSource` by exactly this `Accept` together
         with `Pragma: no-cache`.
 
         If the connection ends or the problem has the status 503, reconnect with the last cursor, preferably to another node.
@@ -1034,9 +1039,11 @@ paths:
         **Retries.** A put, delete, add, acquire, renewal or release is applied at most once if the client follows rule 9 of
         `docs/reference/client-rules.md`.
 
-        A key keeps a receipt for its last 8 changes, and for up to 256 of the last minute. A request with a receipt gets its
-        first response again. Without `Gramme-Since`, a retry is recognised only while its receipt lasts. Every other error
-        of a repeat, even a rate limit or an invalid parameter, has the outcome `unknown`.
+        To recognise retries, a key stores a receipt with the id and result of each of its last 8 changes, and of up to 256
+        changes of the last minute. A retry whose receipt is found gets the first response again. If the receipt may have been
+        dropped, a retry with `Gramme-Since` fails with 409 `too-late`, and one without it is applied as a new change. If a
+        request with `Gramme-Repeat: true` fails for a reason other than the key's own refusal, even a rate limit or an invalid
+        parameter, its outcome is `unknown`, because an earlier attempt may have succeeded.
       parameters:
         - $ref: "#/components/parameters/timeout"
         - $ref: "#/components/parameters/ttl"
@@ -1440,7 +1447,8 @@ paths:
         result has the same field. A get takes `readAfter`, and its result has `ttl` in place of `Gramme-Ttl`.
 
         A patch has the member `patch`, in the format `application/vnd.gramme.patch+json`, and may have `sequence` in place
-        of `Gramme-Sequence`. Operations run concurrently, so each patch of a batch needs a sender of its own.
+        of `Gramme-Sequence`. A sender (the name before the colon in a sequence) may have only one patch in flight. The
+        operations of a batch run concurrently, so give each of its patches a different sender.
 
         With `"strong": true`, the operation applies to a strong key, and `op` may also be add, with an `amount`. It takes
         `fence`, `since` and `repeat` in place of the headers of a single request, and no quorums, `context`, `siblings` or
@@ -2512,7 +2520,7 @@ paths:
     post:
       tags: [operations]
       operationId: recover
-      summary: Declares nodes permanently lost if they include a majority of the voters or of the owners of a partition. With strong keys enabled, it accepts any nodes that are down, or none if a node reports `strong-needs-recovery`, and lets strong keys continue with the data that survives. With `lostRegion` instead of `lost`, it drops a region without which the voters have no majority. Read about the risks first, in `docs/how-to/recover-a-lost-majority.md`.
+      summary: Declares nodes permanently lost if they include a majority of the voters or of the owners of a partition. If strong keys are enabled, `lost` may name any nodes that are down, and the strong keys then continue with the data that survives. `lost` may be empty if a node reports `strong-needs-recovery`. With `lostRegion` instead of `lost`, it drops a region without which the voters have no majority. Read about the risks first, in `docs/how-to/recover-a-lost-majority.md`.
       requestBody: {content: {application/json: {schema: {type: object, properties: {lost: {type: array, items: {type: string}}, lostRegion: {type: string}}}}}}
       responses: {"200": {description: "The new `epoch`. With strong keys enabled, `strongHistoryAtRisk` lists the partitions whose strong keys may lack acknowledged changes."}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["200"], test: PlanServiceSimTest}
@@ -2683,18 +2691,18 @@ components:
     key: {name: key, in: path, required: true, schema: {type: string}, description: 1 to 1024 bytes.}
     r: {name: r, in: query, schema: {type: integer, minimum: 1}, description: The number of replica responses required.}
     w: {name: w, in: query, schema: {type: integer, minimum: 1}, description: The number of acknowledgements required.}
-    regions: {name: regions, in: query, schema: {type: string, enum: [local, majority, each]}, description: "How many regions must reach the quorum, and over which the conditions of a write are evaluated. The default is the bucket's `readRegions` or `writeRegions`, or else `local`. A watch reads only the local region."}
+    regions: {name: regions, in: query, schema: {type: string, enum: [local, majority, each]}, description: "How many regions must each reach the quorum. The conditions of a write, such as `If-Match`, are checked against a read of as many regions. The default is the bucket's `readRegions` or `writeRegions`, or else `local`. A watch reads only the local region."}
     pw: {name: pw, in: query, schema: {type: integer, minimum: 0}, description: The number of the W acknowledgements that must come from owners.}
     timeout: {name: timeout, in: query, schema: {type: string}, description: "The request's timeout, such as `500ms`; at most one minute."}
     context: {name: Gramme-Context, in: header, schema: {type: string}, description: "The opaque context from an earlier response, which identifies the versions that the client has seen."}
     ttl: {name: ttl, in: query, schema: {type: string}, description: "Time to live with its unit, such as `30m`; up to 20 years."}
     returnbody: {name: returnbody, in: query, schema: {type: boolean}, description: "Returns the key's state after the write. An access token then needs the read permission too."}
     siblings: {name: siblings, in: query, schema: {type: string, enum: [keep, reject]}, description: "`reject` fails a write that would leave siblings, or whose context does not cover all changes of a document."}
-    oversize: {name: oversize, in: query, schema: {type: boolean}, description: "Allows eight times the limits on siblings and on a document's fields and size, to restore a key that concurrent writes took beyond them. Needs feature level 5."}
+    oversize: {name: oversize, in: query, schema: {type: boolean}, description: "Raises the limits on siblings and on a document's fields and size eightfold for this write. Concurrent writes can together take a key beyond the usual limits, and a restore needs this option to write such a key back. Needs feature level 5."}
     writeIfMatch: {name: If-Match, in: header, schema: {type: string}, description: "The current ETag must be one of these; with `*`, the key must exist."}
     ifAbsent: {name: If-None-Match, in: header, schema: {type: string, const: "*"}, description: The key must not exist.}
     idempotencyKey: {name: Idempotency-Key, in: header, schema: {type: string}, description: "Identifies the write across retries. A retry creates no second sibling, even if it goes to another node."}
-    writeRepeat: {name: Gramme-Repeat, in: header, schema: {type: string}, description: "`true` after an attempt with an unknown outcome, or `late` from 50 seconds after the first attempt. A document that may have dropped the write's receipt then responds with 409 `too-late`."}
+    writeRepeat: {name: Gramme-Repeat, in: header, schema: {type: string}, description: "Marks a retry. Send `true` if an earlier attempt had an unknown outcome, or `late` once 50 seconds have passed since the first attempt. If a document can no longer determine whether it has applied the write, the retry fails with 409 `too-late` instead of being applied twice."}
     startBy: {name: Gramme-Start-By, in: header, schema: {type: integer, format: int64}, description: "A time in the form of `Gramme-Time` or `Gramme-Clock`. If the change has not started by then, it fails with 408 `attempt-expired`, so that another attempt can safely replace it."}
     patchId: {name: Idempotency-Key, in: header, schema: {type: string}, description: "Identifies the patch across retries, so that it counts once."}
     sequence: {name: Gramme-Sequence, in: header, schema: {type: string}, description: "`SENDER:NUMBER`, in place of `Idempotency-Key`. The sender has 1 to 64 ASCII letters, digits, `_` or `-`, and the number is from 1 to 2^63-1. A number below the sender's latest on this key fails with 409 `conflict`."}
@@ -2706,7 +2714,7 @@ components:
     sibling: {name: sibling, in: query, schema: {type: string}, description: The tag of one sibling.}
     consistent: {name: consistent, in: query, schema: {type: boolean}, description: Ensures that the result is stored on R owners before it is returned.}
     prefer: {name: Prefer, in: header, schema: {type: string}, description: "`wait=n` makes the request a long poll."}
-    readAfter: {name: Gramme-Read-After, in: header, schema: {type: string}, description: "A context that the result must cover, or a comma-separated list of up to 2,048 characters. If the local region lacks its versions, the other regions are read too. Versions that no node has any more are not required if the key was purged or written since."}
+    readAfter: {name: Gramme-Read-After, in: header, schema: {type: string}, description: "Lets a client read its own writes. Send the context of an earlier response, or several separated by commas (up to 2,048 characters), and the result is at least as new as the versions that they cover. If the local region lacks those versions, the other regions are read too. If no node has them any more, the read still succeeds, provided that the key has since been purged or written again."}
     force: {name: force, in: query, schema: {type: boolean}, description: "Deletes without a context, removing exactly the versions that a read at R returns."}
     sort: {name: sort, in: path, required: true, schema: {type: string}, description: The item's sort key. It has at least 1 byte and at most 1024 bytes together with the key.}
     itemSort: {name: sort, in: query, schema: {type: string}, description: "Selects the item with this sort key instead of the plain key. Any bytes, percent-encoded."}
@@ -2718,7 +2726,7 @@ components:
     clearLimit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}, description: "The maximum number of deletes in this step, from 1 to 1000; 1000 by default."}
     fence: {name: Gramme-Fence, in: header, schema: {type: string}, description: "A fencing token. The write fails with 412 `fenced` if the key has accepted a write with a higher one. Writes without the header are not checked, and a key forgets its token when its tombstone is purged."}
     changeId: {name: Idempotency-Key, in: header, schema: {type: string}, description: Identifies the change across retries.}
-    since: {name: Gramme-Since, in: header, schema: {type: string}, description: "The `Gramme-Since` of a recent response, unchanged in all attempts."}
+    since: {name: Gramme-Since, in: header, schema: {type: string}, description: "Keeps a late retry from being applied twice. Copy this header from a recent response before the first attempt, and send the same value in every retry. If the key no longer remembers all its changes since then, the request fails with 409 `too-late`."}
     repeat: {name: Gramme-Repeat, in: header, schema: {type: boolean}, description: "`true` marks an attempt that follows one with an unknown outcome, and requires `Idempotency-Key`. `false` declares that no library resends this attempt."}
     leaseTtl: {name: ttl, in: query, schema: {type: string, default: 10s}, description: "The length of the lease, with its unit, from `1s` to `24h`; `10s` by default."}
     leaseToken: {name: token, in: query, required: true, schema: {type: string}, description: The fencing token of the lease.}
@@ -2739,7 +2747,7 @@ components:
     Time: {schema: {type: integer, format: int64}, description: "The node's time in milliseconds since 1970. Present from feature level 6 on, if writes of this kind may be hedged."}
     Siblings: {schema: {type: integer}}
     Expires: {schema: {type: string, format: date-time}, description: "The value's expiry time, if it has a TTL."}
-    Ttl: {schema: {type: string}, description: "The `ttl` with which a write keeps the key's expiry time, such as `1799500ms`; with siblings, that of the last to expire, or of the one that `sibling` selects. Absent if that value never expires or has its bucket's default TTL, which restarts with every write."}
+    Ttl: {schema: {type: string}, description: "The value's remaining lifetime, such as `1799500ms`. To update the value and keep its expiry time, send this as the write's `ttl`. With siblings, it describes the one that expires last, or the one that `sibling` selects. Absent if that value never expires or has its bucket's default TTL, which restarts with every write."}
   responses:
     BackupStatus:
       description: The state of continuous backups.
