@@ -4,7 +4,7 @@ import io.gramme.node.base.metrics.TransportMetrics;
 import io.gramme.node.base.runtime.Invariants.BrokenInvariant;
 
 /** Reports connection events to a tap. The simulated network corrupts no bytes, so malformed data is a sender's bug. */
-final class TransportTap implements TransportMetrics {
+final class TransportTap extends TransportMetrics {
     private final MessageTap tap;
 
     TransportTap(MessageTap tap) {

@@ -38,7 +38,7 @@ public final class RunStatistics {
         }
     }
 
-    private final class Coordination implements CoordinatorMetrics {
+    private final class Coordination extends CoordinatorMetrics {
         @Override
         public void finished(Operation operation, Result result, long nanos) {
             add("requests with result " + result.text(), 1);
@@ -76,7 +76,7 @@ public final class RunStatistics {
         }
     }
 
-    private final class Handoff implements HandoffMetrics {
+    private final class Handoff extends HandoffMetrics {
         @Override
         public void stored(long hints, long bytes) {
             add("hints found or stored", hints);
@@ -98,7 +98,7 @@ public final class RunStatistics {
         }
     }
 
-    private final class Repair implements AntiEntropyMetrics {
+    private final class Repair extends AntiEntropyMetrics {
         @Override
         public void exchanged(Outcome outcome, long nanos) {
             add("Merkle tree exchanges with outcome " + outcome.text(), 1);
@@ -115,7 +115,7 @@ public final class RunStatistics {
         }
     }
 
-    private final class Purge implements PurgeMetrics {
+    private final class Purge extends PurgeMetrics {
         @Override
         public void expiredValuesEmptied(long bytes) {
             add("bytes of expired values emptied", bytes);
@@ -132,7 +132,7 @@ public final class RunStatistics {
         }
     }
 
-    private final class Membership implements MembershipMetrics {
+    private final class Membership extends MembershipMetrics {
         @Override
         public void probeFailed() {
             add("probes that failed", 1);

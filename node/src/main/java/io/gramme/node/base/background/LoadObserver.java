@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** Forwards one loop's admission metrics, and reports its load to the budget up to four times a second. */
-final class LoadObserver implements AdmissionMetrics {
+final class LoadObserver extends AdmissionMetrics {
     private static final long REPORT_NANOS = 250_000_000L;
 
     /** One bucket must not be able to slow down the maintenance of all others. */

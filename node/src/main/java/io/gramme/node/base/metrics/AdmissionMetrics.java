@@ -1,38 +1,85 @@
 package io.gramme.node.base.metrics;
 
+import io.gramme.node.base.metrics.MetricsRegistry.Counter;
+import io.gramme.node.base.metrics.MetricsRegistry.Gauge;
+import io.gramme.node.base.metrics.MetricsRegistry.Histogram;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /** Metrics of admission control. */
-public interface AdmissionMetrics {
+public class AdmissionMetrics extends MetricGroup {
     /** Records nothing. */
-    AdmissionMetrics NONE = new AdmissionMetrics() {};
+    public static final AdmissionMetrics NONE = new AdmissionMetrics();
+
+    private final Metric<Histogram> loopDelay = registry.secondsHistogram(
+            "gramme_event_loop_delay_seconds",
+            "Time for which a due task waited for a shard's event loop, sampled ten times a second.",
+            "shard");
+    private final Metric<Gauge> memoryUsed =
+            registry.gauge("gramme_memory_used_bytes", "Reserved part of the memory budget.", "pool");
+    private final Metric<Gauge> memoryLimit =
+            registry.gauge("gramme_memory_limit_bytes", "Size of the memory budget.", "pool");
+    private final Metric<Gauge> readMemory =
+            registry.gauge("gramme_read_memory_bytes", "Large values held for reads and unsent responses.");
+    private final LabeledMetrics<RequestOrigin, Counter> inflight =
+            registry.level("gramme_inflight", "Requests in flight.", "kind").by(RequestOrigin.class);
+    private final LabeledMetrics<ShedReason, Counter> shed = registry.counter(
+                    "gramme_shed_total",
+                    "Requests rejected by admission control: bucket_share if a bucket exceeded its share, slots if a pool was full, queue_delay if they would be late.",
+                    "reason")
+            .by(ShedReason.class);
+    private final Gauge limit = registry.gauge(
+                    "gramme_inflight_limit", "Current limit on concurrent requests per shard.")
+            .series();
+
+    protected AdmissionMetrics() {
+        this(MetricsRegistry.NONE);
+    }
+
+    public AdmissionMetrics(MetricsRegistry registry) {
+        super(registry);
+    }
 
     /** A request was admitted; exactly one call to {@link #ended} follows. */
-    default void admitted(RequestOrigin kind) {}
+    public void admitted(RequestOrigin kind) {
+        inflight.of(kind).inc();
+    }
 
     /** An admitted request has completed. */
-    default void ended(RequestOrigin kind) {}
+    public void ended(RequestOrigin kind) {
+        inflight.of(kind).dec();
+    }
 
     /** A client request that did not wait for other regions has completed after this time. */
-    default void served(long nanos) {}
+    public void served(long nanos) {}
 
     /** A request was rejected. */
-    default void shed(ShedReason reason) {}
+    public void shed(ShedReason reason) {
+        shed.of(reason).inc();
+    }
 
     /** Sets the current limit on concurrent requests per shard. */
-    default void setInFlightLimit(int requests) {}
+    public void setInFlightLimit(int requests) {
+        limit.set(requests);
+    }
 
     /** Reports a pool of the memory budget from now on. */
-    default void addMemoryPool(MemoryPool pool, long limitBytes, LongSupplier usedBytes) {}
+    public void addMemoryPool(MemoryPool pool, long limitBytes, LongSupplier usedBytes) {
+        memoryUsed.observe(usedBytes::getAsLong, pool.text());
+        memoryLimit.observe(() -> limitBytes, pool.text());
+        if (pool == MemoryPool.READS) {
+            readMemory.observe(usedBytes::getAsLong);
+        }
+    }
 
     /** Returns the recorder of the delays of a shard's event loop, in nanoseconds. */
-    default LongConsumer loopDelays(int shard) {
-        return nanos -> {};
+    public LongConsumer loopDelays(int shard) {
+        Histogram delays = loopDelay.series(Integer.toString(shard));
+        return nanos -> delays.record(nanos / 1_000);
     }
 
     /** The origin of a request. */
-    enum RequestOrigin implements Label {
+    public enum RequestOrigin implements Label {
         CLIENT("client"),
         REPLICA("replica"),
         /** A client request that waits for other regions. */
@@ -51,7 +98,7 @@ public interface AdmissionMetrics {
     }
 
     /** The reason for rejecting a request. */
-    enum ShedReason implements Label {
+    public enum ShedReason implements Label {
         INFLIGHT("inflight"),
         /** A request would wait too long for the disk, or behind other requests. */
         QUEUE_DELAY("queue_delay"),

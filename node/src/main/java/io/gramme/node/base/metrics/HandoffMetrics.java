@@ -1,24 +1,62 @@
 package io.gramme.node.base.metrics;
 
+import io.gramme.node.base.metrics.MetricsRegistry.Counter;
+
 /** Metrics of hinted handoff. */
-public interface HandoffMetrics {
+public class HandoffMetrics extends MetricGroup {
     /** Records nothing. */
-    HandoffMetrics NONE = new HandoffMetrics() {};
+    public static final HandoffMetrics NONE = new HandoffMetrics();
+
+    private final Counter pending =
+            registry.level("gramme_hints_pending", "Hints awaiting delivery.").series();
+    private final Counter pendingBytes = registry.level(
+                    "gramme_hints_pending_bytes", "Size of the hints awaiting delivery.")
+            .series();
+    private final Counter replayed =
+            registry.counter("gramme_hints_replayed_total", "Hints delivered.").series();
+    private final LabeledMetrics<DropReason, Counter> dropped = registry.counter(
+                    "gramme_hints_dropped_total", "Hints dropped undelivered.", "reason")
+            .by(DropReason.class);
+    private final Counter refused = registry.counter(
+                    "gramme_hints_refused_total",
+                    "Hints refused because the store is full of hints that must not be dropped.")
+            .series();
+
+    protected HandoffMetrics() {
+        this(MetricsRegistry.NONE);
+    }
+
+    public HandoffMetrics(MetricsRegistry registry) {
+        super(registry);
+    }
 
     /** Hints were stored on this node, or found on disk at startup. */
-    default void stored(long hints, long bytes) {}
+    public void stored(long hints, long bytes) {
+        pending.inc(hints);
+        pendingBytes.inc(bytes);
+    }
 
     /** Hints were delivered and removed. */
-    default void replayed(long hints, long bytes) {}
+    public void replayed(long hints, long bytes) {
+        replayed.inc(hints);
+        pending.dec(hints);
+        pendingBytes.dec(bytes);
+    }
 
     /** Hints were dropped undelivered. */
-    default void dropped(DropReason reason, long hints, long bytes) {}
+    public void dropped(DropReason reason, long hints, long bytes) {
+        dropped.of(reason).inc(hints);
+        pending.dec(hints);
+        pendingBytes.dec(bytes);
+    }
 
     /** A hint was rejected, because the store is full of hints that must not be dropped. */
-    default void refused() {}
+    public void refused() {
+        refused.inc();
+    }
 
     /** The reason for dropping a hint. */
-    enum DropReason implements Label {
+    public enum DropReason implements Label {
         AGE("age"),
         ROOM("room"),
         COVERED("covered"),

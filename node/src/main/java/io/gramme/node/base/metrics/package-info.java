@@ -1,6 +1,6 @@
 /**
- * The node's metrics: one narrow interface per subsystem, whose methods do nothing by default.
- * {@code metrics.dropwizard} implements them.
+ * The node's metrics: one class per subsystem, whose fields declare its metrics and whose methods record its events.
+ * {@code metrics.dropwizard} stores them.
  *
  * <p>Invariant: metrics never affect the node's behaviour.
  *

@@ -37,7 +37,7 @@ public final class SlowSyncs {
         return slowest.list(clock.monotonicNanos());
     }
 
-    private final class SyncObserver implements StorageMetrics {
+    private final class SyncObserver extends StorageMetrics {
         private final StorageMetrics metrics;
         /** A thread-local copy of the durations, so that only slow fsyncs are sent to the control loop. */
         private final Slowest<Long> localSlowest = new Slowest<>();

@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * The hint store and hint delivery of one shard, on virtual time. There are no other nodes: the test scripts their
  * responses, and a map holds the records that they have received.
  */
-final class HandoffNode implements ClusterViews, Transport, HandoffMetrics {
+final class HandoffNode extends HandoffMetrics implements ClusterViews, Transport {
     static final HandoffSettings SETTINGS = new HandoffSettings(1 << 20, 600_000, true);
     static final int SELF = 5;
     private static final int NODES = 7;

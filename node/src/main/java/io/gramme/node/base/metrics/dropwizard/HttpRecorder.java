@@ -1,29 +1,44 @@
 package io.gramme.node.base.metrics.dropwizard;
 
-import com.codahale.metrics.Counter;
 import io.gramme.node.base.metrics.HttpMetrics;
+import io.gramme.node.base.metrics.Metric;
+import io.gramme.node.base.metrics.MetricGroup;
+import io.gramme.node.base.metrics.MetricsRegistry;
+import io.gramme.node.base.metrics.MetricsRegistry.Counter;
+import io.gramme.node.base.metrics.MetricsRegistry.Histogram;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Records HTTP metrics. Label combinations beyond {@link #MAX_SERIES} are counted as route {@code other}. */
-final class HttpRecorder implements HttpMetrics {
+final class HttpRecorder extends MetricGroup implements HttpMetrics {
     static final int MAX_SERIES = 512;
 
     private record Route(String route, String method, int status) {}
 
-    private record Series(Counter requests, Distribution.Cell seconds) {}
+    private record Series(Counter requests, Histogram seconds) {}
 
-    private final Instruments instruments;
+    private final Metric<Counter> httpRequests = registry.counter(
+            "gramme_http_requests_total",
+            "Completed requests; the code is 0 in the overflow series.",
+            "route",
+            "method",
+            "code");
+    private final Metric<Histogram> httpSeconds = registry.secondsHistogram(
+            "gramme_http_request_duration_seconds",
+            "Time from the arrival of a request's headers to the end of its response, or to a feed's first line.",
+            "route",
+            "method");
     private final Map<Route, Series> series = new ConcurrentHashMap<>();
     /** A cell is large, so all statuses of a route and method share one. */
-    private final Map<List<String>, Distribution.Cell> cells = new ConcurrentHashMap<>();
+    private final Map<List<String>, Histogram> cells = new ConcurrentHashMap<>();
 
-    private final Counter connections;
+    private final Counter connections = registry.level(
+                    "gramme_http_connections", "Open connections to the data and admin ports.")
+            .series();
 
-    HttpRecorder(Instruments instruments) {
-        this.instruments = instruments;
-        this.connections = instruments.counter(Families.HTTP_CONNECTIONS);
+    HttpRecorder(MetricsRegistry registry) {
+        super(registry);
     }
 
     @Override
@@ -40,11 +55,10 @@ final class HttpRecorder implements HttpMetrics {
 
     private Series createSeries(Route route) {
         return new Series(
-                instruments.counter(
-                        Families.HTTP_REQUESTS, route.route(), route.method(), String.valueOf(route.status())),
+                httpRequests.series(route.route(), route.method(), String.valueOf(route.status())),
                 cells.computeIfAbsent(
                         List.of(route.route(), route.method()),
-                        labels -> instruments.cell(Families.HTTP_SECONDS, route.route(), route.method())));
+                        labels -> httpSeconds.series(route.route(), route.method())));
     }
 
     @Override

@@ -1,6 +1,11 @@
 package io.gramme.node.base.metrics.dropwizard;
 
-import com.codahale.metrics.Counter;
+import io.gramme.node.base.metrics.LabeledMetrics;
+import io.gramme.node.base.metrics.Metric;
+import io.gramme.node.base.metrics.MetricGroup;
+import io.gramme.node.base.metrics.MetricsRegistry;
+import io.gramme.node.base.metrics.MetricsRegistry.Counter;
+import io.gramme.node.base.metrics.MetricsRegistry.Gauge;
 import io.gramme.node.base.metrics.ObjectiveMetrics;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -10,15 +15,28 @@ import java.util.function.ToDoubleFunction;
  * Records objective metrics. The first {@link #MAX_BUCKETS} buckets used get their own series, as do that many more
  * with their own objectives. The rest, and any bucket of that name, are counted as {@link #OTHERS}.
  */
-final class ObjectiveRecorder implements ObjectiveMetrics {
+final class ObjectiveRecorder extends MetricGroup implements ObjectiveMetrics {
     static final int MAX_BUCKETS = 50;
     static final String OTHERS = "other";
 
-    private final Instruments instruments;
+    private final Metric<Counter> objectiveRequests = registry.counter(
+            "gramme_objective_requests_total",
+            "Requests that count towards a bucket's objective; for latency, only served single-key requests.",
+            "bucket",
+            "objective");
+    private final Metric<Counter> objectiveMissed = registry.counter(
+            "gramme_objective_missed_total",
+            "Requests that missed the objective: they failed (status 5xx) or exceeded the bucket's latency.",
+            "bucket",
+            "objective");
+    private final Metric<Gauge> objectiveRatio = registry.gauge(
+            "gramme_objective_ratio", "Share of requests that must meet the objective.", "bucket", "objective");
+    private final Metric<Gauge> objectiveSeconds =
+            registry.gauge("gramme_objective_seconds", "Latency threshold of the bucket's objective.", "bucket");
     private final Map<String, Series> series = new ConcurrentHashMap<>();
 
-    ObjectiveRecorder(Instruments instruments) {
-        this.instruments = instruments;
+    ObjectiveRecorder(MetricsRegistry registry) {
+        super(registry);
     }
 
     @Override
@@ -41,17 +59,15 @@ final class ObjectiveRecorder implements ObjectiveMetrics {
         private volatile ObjectiveTargets targets = new ObjectiveTargets(0, 0, 0);
 
         Series(String bucket) {
-            requests = new LabeledMetrics<>(
-                    Objective.class, objective -> instruments.counter(Families.OBJECTIVE_REQUESTS, bucket, objective));
-            missed = new LabeledMetrics<>(
-                    Objective.class, label -> instruments.counter(Families.OBJECTIVE_MISSED, bucket, label));
-            gauge(Families.OBJECTIVE_RATIO, ObjectiveTargets::availability, bucket, Objective.AVAILABILITY.text());
-            gauge(Families.OBJECTIVE_RATIO, ObjectiveTargets::latencyRatio, bucket, Objective.LATENCY.text());
-            gauge(Families.OBJECTIVE_SECONDS, ObjectiveTargets::seconds, bucket);
+            requests = new LabeledMetrics<>(Objective.class, objective -> objectiveRequests.series(bucket, objective));
+            missed = new LabeledMetrics<>(Objective.class, label -> objectiveMissed.series(bucket, label));
+            gauge(objectiveRatio, ObjectiveTargets::availability, bucket, Objective.AVAILABILITY.text());
+            gauge(objectiveRatio, ObjectiveTargets::latencyRatio, bucket, Objective.LATENCY.text());
+            gauge(objectiveSeconds, ObjectiveTargets::seconds, bucket);
         }
 
-        private void gauge(Family family, ToDoubleFunction<ObjectiveTargets> getter, String... labels) {
-            instruments.gauge(family, () -> getter.applyAsDouble(targets), labels);
+        private void gauge(Metric<Gauge> metric, ToDoubleFunction<ObjectiveTargets> getter, String... labels) {
+            metric.observe(() -> getter.applyAsDouble(targets), labels);
         }
 
         @Override

@@ -4,8 +4,9 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Metric;
 import com.codahale.metrics.MetricRegistry;
+import io.gramme.node.base.metrics.Family;
+import io.gramme.node.base.metrics.Family.Kind;
 import io.gramme.node.base.metrics.dropwizard.Distribution.Snapshot;
-import io.gramme.node.base.metrics.dropwizard.Family.Kind;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.LinkedHashMap;
@@ -18,16 +19,16 @@ final class PrometheusText {
     private final Map<String, Map<String, Metric>> byFamily = new LinkedHashMap<>();
     private final StringBuilder out = new StringBuilder(16 * 1024);
 
-    private PrometheusText() {
-        for (Family family : Families.ALL) {
+    private PrometheusText(List<Family> families) {
+        for (Family family : families) {
             byFamily.put(family.name(), new TreeMap<>());
         }
     }
 
-    static String of(MetricRegistry registry) {
-        PrometheusText text = new PrometheusText();
+    static String of(MetricRegistry registry, List<Family> families) {
+        PrometheusText text = new PrometheusText(families);
         registry.getMetrics().forEach(text::addToFamily);
-        for (Family family : Families.ALL) {
+        for (Family family : families) {
             text.family(family, text.byFamily.getOrDefault(family.name(), Map.of()));
         }
         return text.out.toString();

@@ -1,7 +1,10 @@
 package io.gramme.node.base.metrics.dropwizard;
 
-import com.codahale.metrics.Counter;
 import io.gramme.node.base.metrics.BucketUsage;
+import io.gramme.node.base.metrics.Metric;
+import io.gramme.node.base.metrics.MetricGroup;
+import io.gramme.node.base.metrics.MetricsRegistry;
+import io.gramme.node.base.metrics.MetricsRegistry.Gauge;
 import io.gramme.node.base.metrics.ObjectiveMetrics;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,20 +19,26 @@ import java.util.function.ToLongFunction;
  * Publishes the buckets' usage, with as many series as the {@link ObjectiveRecorder}. The largest buckets get theirs
  * first, and those with a quota have further ones. A bucket keeps its series until it is gone, so that the counters only grow.
  */
-final class UsageRecorder {
-    private static final List<Family> FAMILIES = List.of(
-            Families.BUCKET_KEYS,
-            Families.BUCKET_BYTES,
-            Families.BUCKET_TOMBSTONE_BYTES,
-            Families.BUCKET_QUOTA_USED,
-            Families.BUCKET_REQUESTS,
-            Families.BUCKET_REFUSALS);
+final class UsageRecorder extends MetricGroup {
 
-    private final Instruments instruments;
+    private final Metric<Gauge> bucketKeys =
+            registry.gauge("gramme_bucket_keys", "Keys with a value on this node.", "bucket");
+    private final Metric<Gauge> bucketBytes =
+            registry.gauge("gramme_bucket_bytes", "Uncompressed size of the keys with a value.", "bucket");
+    private final Metric<Gauge> bucketTombstoneBytes = registry.gauge(
+            "gramme_bucket_tombstone_bytes", "Size of the deleted keys that await their purge.", "bucket");
+    private final Metric<Gauge> bucketQuotaUsed = registry.millisGauge(
+            "gramme_bucket_quota_used_ratio", "Used part of this node's allowance; 0 without a quota.", "bucket");
+    private final Metric<Gauge> bucketRequests =
+            registry.total("gramme_bucket_requests_total", "Requests and operations of batches.", "bucket");
+    private final Metric<Gauge> bucketRefusals = registry.total(
+            "gramme_bucket_refusals_total", "Requests refused for load, the quota or the bucket's state.", "bucket");
+    private final List<Metric<Gauge>> all =
+            List.of(bucketKeys, bucketBytes, bucketTombstoneBytes, bucketQuotaUsed, bucketRequests, bucketRefusals);
     private final Set<String> labels = new HashSet<>(Set.of(ObjectiveRecorder.OTHERS));
 
-    UsageRecorder(Instruments instruments) {
-        this.instruments = instruments;
+    UsageRecorder(MetricsRegistry registry) {
+        super(registry);
     }
 
     void publish(List<BucketUsage> buckets) {
@@ -41,20 +50,18 @@ final class UsageRecorder {
         for (String label : List.copyOf(labels)) {
             if (!byLabel.containsKey(label) && !label.equals(ObjectiveRecorder.OTHERS)) {
                 labels.remove(label);
-                FAMILIES.forEach(family -> instruments.remove(family, label));
+                all.forEach(metric -> metric.remove(label));
                 continue;
             }
             List<BucketUsage> members = byLabel.getOrDefault(label, List.of());
-            instruments.settableGauge(Families.BUCKET_KEYS, label).set(sum(members, BucketUsage::keys));
-            instruments.settableGauge(Families.BUCKET_BYTES, label).set(sum(members, BucketUsage::bytes));
-            instruments
-                    .settableGauge(Families.BUCKET_TOMBSTONE_BYTES, label)
-                    .set(sum(members, BucketUsage::tombstoneBytes));
+            bucketKeys.series(label).set(sum(members, BucketUsage::keys));
+            bucketBytes.series(label).set(sum(members, BucketUsage::bytes));
+            bucketTombstoneBytes.series(label).set(sum(members, BucketUsage::tombstoneBytes));
             double ratio =
                     members.stream().mapToDouble(BucketUsage::usedRatio).max().orElse(0);
-            instruments.millisGauge(Families.BUCKET_QUOTA_USED, label).set((long) (1_000 * ratio));
-            set(instruments.counter(Families.BUCKET_REQUESTS, label), sum(members, BucketUsage::requests));
-            set(instruments.counter(Families.BUCKET_REFUSALS, label), sum(members, BucketUsage::refusals));
+            bucketQuotaUsed.series(label).set((long) (1_000 * ratio));
+            bucketRequests.series(label).set(sum(members, BucketUsage::requests));
+            bucketRefusals.series(label).set(sum(members, BucketUsage::refusals));
         }
     }
 
@@ -69,9 +76,5 @@ final class UsageRecorder {
 
     private static long sum(List<BucketUsage> buckets, ToLongFunction<BucketUsage> figure) {
         return buckets.stream().mapToLong(figure).sum();
-    }
-
-    private static void set(Counter counter, long count) {
-        counter.inc(count - counter.getCount());
     }
 }

@@ -1,7 +1,7 @@
 /**
- * Implements the metrics interfaces with Dropwizard and HdrHistogram, and renders them for Prometheus.
+ * Stores the metrics with Dropwizard and HdrHistogram, and renders them for Prometheus.
  *
- * <p>Invariants: every metric belongs to a {@link io.gramme.node.base.metrics.dropwizard.Family}, which supplies its
+ * <p>Invariants: every metric belongs to a {@link io.gramme.node.base.metrics.Family}, which supplies its
  * HELP, its TYPE and its entry in the reference. Names use base units, and labels have a small closed set of values.
  * Recording takes no lock, except for rare events such as a missed quorum.
  *

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.node.base.metrics.Family;
 import java.util.List;
 
 /**
@@ -13,6 +14,7 @@ import java.util.List;
  * covers one topic, and a panel's description is the help text of its metric.
  */
 final class Dashboard {
+    private static final List<Family> FAMILIES = DropwizardMetrics.families();
     private static final String OBJECTIVE_LEGEND = "{{bucket}} {{objective}}";
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int WIDTH = 24;
@@ -54,13 +56,21 @@ final class Dashboard {
                 .put("label", "Prometheus")
                 .put("type", "datasource")
                 .put("query", "prometheus");
-        addVariable(variables, "job", "Cluster", "label_values(" + Families.BUILD.name() + ", job)");
-        addVariable(variables, "namespace", "Namespace", "label_values(" + Families.BUILD.name() + ", namespace)");
+        addVariable(
+                variables,
+                "job",
+                "Cluster",
+                "label_values(" + family("gramme_build_info").name() + ", job)");
+        addVariable(
+                variables,
+                "namespace",
+                "Namespace",
+                "label_values(" + family("gramme_build_info").name() + ", namespace)");
         addVariable(
                 variables,
                 "instance",
                 "Node",
-                "label_values(" + Families.BUILD.name() + "{" + CLUSTER_SELECTOR + "}, instance)");
+                "label_values(" + family("gramme_build_info").name() + "{" + CLUSTER_SELECTOR + "}, instance)");
         root.set("panels", dashboard.panels);
         DefaultPrettyPrinter printer = new DefaultPrettyPrinter();
         printer.indentArraysWith(new DefaultIndenter("  ", "\n"));
@@ -91,16 +101,16 @@ final class Dashboard {
     private void availabilityRow() {
         startRow("Availability");
         panel(
-                Families.COORDINATOR_SECONDS,
+                family("gramme_coordinator_seconds"),
                 "Requests by result",
                 "reqps",
-                new PanelQuery("{{op}} {{result}}", rate(Families.COORDINATOR_SECONDS, "op, result")));
+                new PanelQuery("{{op}} {{result}}", rate(family("gramme_coordinator_seconds"), "op, result")));
         panel(
-                Families.QUORUM_FAILURES,
+                family("gramme_quorum_failures_total"),
                 "Quorum failures and shed requests",
                 "reqps",
-                new PanelQuery("{{op}} {{reason}}", rate(Families.QUORUM_FAILURES, "op, reason")),
-                new PanelQuery("shed: {{reason}}", rate(Families.SHED, "reason")));
+                new PanelQuery("{{op}} {{reason}}", rate(family("gramme_quorum_failures_total"), "op, reason")),
+                new PanelQuery("shed: {{reason}}", rate(family("gramme_shed_total"), "reason")));
         describedPanel(
                 "Remaining 30-day error budget by bucket",
                 "Unspent share of each objective's error budget. Requires the rules in alerts.yaml.",
@@ -112,178 +122,185 @@ final class Dashboard {
                 "short",
                 new PanelQuery(OBJECTIVE_LEGEND, burnRate("1h")));
         panel(
-                Families.OBJECTIVE_MISSED,
+                family("gramme_objective_missed_total"),
                 "Requests that missed an objective",
                 "reqps",
-                new PanelQuery(OBJECTIVE_LEGEND, rate(Families.OBJECTIVE_MISSED, "bucket, objective")));
+                new PanelQuery(OBJECTIVE_LEGEND, rate(family("gramme_objective_missed_total"), "bucket, objective")));
         panel(
-                Families.OBJECTIVE_REQUESTS,
+                family("gramme_objective_requests_total"),
                 "Requests by bucket",
                 "reqps",
                 new PanelQuery(
                         "{{bucket}}",
-                        "sum by (bucket) (rate(" + selector(Families.OBJECTIVE_REQUESTS, "objective=\"availability\"")
+                        "sum by (bucket) (rate("
+                                + selector(family("gramme_objective_requests_total"), "objective=\"availability\"")
                                 + "[$__rate_interval]))"));
         panel(
-                Families.PARTITIONS,
+                family("gramme_ring_partitions"),
                 "Partitions with unavailable owners",
                 "short",
                 new PanelQuery(
                         "{{namespace}} {{job}} {{state}}",
-                        "max by (job, namespace, state) (" + selector(Families.PARTITIONS, "state!=\"whole\"") + ")"));
+                        "max by (job, namespace, state) ("
+                                + selector(family("gramme_ring_partitions"), "state!=\"whole\"") + ")"));
         panel(
-                Families.MEMBER_PROBLEMS,
+                family("gramme_member_trouble"),
                 "Health problems by node",
                 "short",
                 new PanelQuery(
                         "{{member}} {{reason}}",
-                        "sum by (member, reason) (" + selector(Families.MEMBER_PROBLEMS) + ")"));
-        panel(Families.BACKUP_LAG, "Backup lag", "s", new PanelQuery("{{instance}}", selector(Families.BACKUP_LAG)));
+                        "sum by (member, reason) (" + selector(family("gramme_member_trouble")) + ")"));
         panel(
-                Families.MEMBERS,
+                family("gramme_backup_lag_seconds"),
+                "Backup lag",
+                "s",
+                new PanelQuery("{{instance}}", selector(family("gramme_backup_lag_seconds"))));
+        panel(
+                family("gramme_gossip_members"),
                 "Member states reported by each node",
                 "short",
-                new PanelQuery("{{instance}} {{state}}", selector(Families.MEMBERS) + " > 0"));
+                new PanelQuery("{{instance}} {{state}}", selector(family("gramme_gossip_members")) + " > 0"));
     }
 
     private void latencyRow() {
         startRow("Latency and load");
         panel(
-                Families.COORDINATOR_SECONDS,
+                family("gramme_coordinator_seconds"),
                 "Request latency, p50 and p99",
                 "s",
-                new PanelQuery("{{op}} p50", quantile("0.5", Families.COORDINATOR_SECONDS, "op")),
-                new PanelQuery("{{op}} p99", quantile("0.99", Families.COORDINATOR_SECONDS, "op")));
+                new PanelQuery("{{op}} p50", quantile("0.5", family("gramme_coordinator_seconds"), "op")),
+                new PanelQuery("{{op}} p99", quantile("0.99", family("gramme_coordinator_seconds"), "op")));
         panel(
-                Families.COORDINATOR_SECONDS,
+                family("gramme_coordinator_seconds"),
                 "Request latency by node, p99",
                 "s",
-                new PanelQuery("{{instance}}", quantile("0.99", Families.COORDINATOR_SECONDS, "instance")));
+                new PanelQuery("{{instance}}", quantile("0.99", family("gramme_coordinator_seconds"), "instance")));
         panel(
-                Families.COORDINATOR_SECONDS,
+                family("gramme_coordinator_seconds"),
                 "Requests by node",
                 "reqps",
-                new PanelQuery("{{instance}}", rate(Families.COORDINATOR_SECONDS, "instance")));
+                new PanelQuery("{{instance}}", rate(family("gramme_coordinator_seconds"), "instance")));
         panel(
-                Families.FSYNC_SECONDS,
+                family("gramme_log_fsync_seconds"),
                 "Fsync latency by node, p99 (affects every write)",
                 "s",
-                new PanelQuery("{{instance}}", quantile("0.99", Families.FSYNC_SECONDS, "instance")));
+                new PanelQuery("{{instance}}", quantile("0.99", family("gramme_log_fsync_seconds"), "instance")));
         panel(
-                Families.LOOP_DELAY,
-                "Delay of the event loops, p99 (affects every request)",
+                family("gramme_event_loop_delay_seconds"),
+                "Delay of the event loops, maximum (affects every request)",
                 "s",
                 new PanelQuery(
-                        "{{instance}} shard {{shard}}", quantile("0.99", Families.LOOP_DELAY, "instance, shard")));
+                        "{{instance}} shard {{shard}}",
+                        quantile("1", family("gramme_event_loop_delay_seconds"), "instance, shard")));
         panel(
-                Families.READ_SECONDS,
+                family("gramme_storage_read_seconds"),
                 "Storage read latency by node, p99",
                 "s",
-                new PanelQuery("{{instance}}", quantile("0.99", Families.READ_SECONDS, "instance")));
+                new PanelQuery("{{instance}}", quantile("0.99", family("gramme_storage_read_seconds"), "instance")));
         panel(
-                Families.JVM_GC_SECONDS,
+                family("jvm_gc_seconds_total"),
                 "Share of time in garbage collection",
                 "percentunit",
-                new PanelQuery("{{instance}}", rate(Families.JVM_GC_SECONDS, "instance")));
+                new PanelQuery("{{instance}}", rate(family("jvm_gc_seconds_total"), "instance")));
     }
 
     private void documentsRow() {
         startRow("Documents");
         panel(
-                Families.DOCUMENT_BATCH,
+                family("gramme_document_batch_requests"),
                 "Commits, recognised retries and folds",
                 "ops",
-                new PanelQuery("commits", rate(Families.DOCUMENT_BATCH, "job")),
-                new PanelQuery("recognised retries", rate(Families.DOCUMENT_RETRIES, "job")),
-                new PanelQuery("folds", rate(Families.DOCUMENT_FOLDS, "job")));
+                new PanelQuery("commits", rate(family("gramme_document_batch_requests"), "job")),
+                new PanelQuery("recognised retries", rate(family("gramme_document_repeats_total"), "job")),
+                new PanelQuery("folds", rate(family("gramme_document_folds_total"), "job")));
         panel(
-                Families.DOCUMENT_EVICTIONS,
+                family("gramme_document_receipts_evicted_total"),
                 "Evicted receipts (retries may count twice)",
                 "ops",
-                new PanelQuery("{{instance}}", rate(Families.DOCUMENT_EVICTIONS, "instance")));
+                new PanelQuery("{{instance}}", rate(family("gramme_document_receipts_evicted_total"), "instance")));
     }
 
     private void strongKeysRow() {
         startRow("Strong keys");
         panel(
-                Families.STRONG_BATCH,
+                family("gramme_strong_batch_requests"),
                 "Proposals, and the extra work that they needed",
                 "ops",
-                new PanelQuery("proposals", rate(Families.STRONG_BATCH, "job")),
-                new PanelQuery("prepares", rate(Families.STRONG_PREPARES, "job")),
-                new PanelQuery("rewrites", rate(Families.STRONG_REWRITES, "job")),
-                new PanelQuery("receipts: {{result}}", rate(Families.STRONG_RECEIPTS, "result")));
+                new PanelQuery("proposals", rate(family("gramme_strong_batch_requests"), "job")),
+                new PanelQuery("prepares", rate(family("gramme_strong_prepares_total"), "job")),
+                new PanelQuery("rewrites", rate(family("gramme_strong_rewrites_total"), "job")),
+                new PanelQuery("receipts: {{result}}", rate(family("gramme_strong_receipt_checks_total"), "result")));
         panel(
-                Families.STRONG_BALLOTS,
+                family("gramme_strong_ballots_total"),
                 "New ballots by node (contention)",
                 "ops",
-                new PanelQuery("{{instance}}", rate(Families.STRONG_BALLOTS, "instance")));
+                new PanelQuery("{{instance}}", rate(family("gramme_strong_ballots_total"), "instance")));
         panel(
-                Families.STRONG_PARTITIONS,
+                family("gramme_strong_partitions"),
                 "Partitions in which a node does not vote",
                 "short",
-                new PanelQuery("{{instance}} {{state}}", selector(Families.STRONG_PARTITIONS)));
+                new PanelQuery("{{instance}} {{state}}", selector(family("gramme_strong_partitions"))));
     }
 
     private void feedsRow() {
         startRow("Change feeds");
-        perNodePanel(Families.FEEDS_OPEN, "Open feeds", "short");
+        perNodePanel(family("gramme_feeds_open"), "Open feeds", "short");
         panel(
-                Families.FEED_EVENTS,
+                family("gramme_feed_events_total"),
                 "Events, notices and cursors that were too old",
                 "ops",
-                new PanelQuery("events", rate(Families.FEED_EVENTS, "job")),
-                new PanelQuery("notices", rate(Families.FEED_NOTICES, "job")),
-                new PanelQuery("cursors too old", rate(Families.FEED_TOO_OLD, "job")));
+                new PanelQuery("events", rate(family("gramme_feed_events_total"), "job")),
+                new PanelQuery("notices", rate(family("gramme_feed_notices_total"), "job")),
+                new PanelQuery("cursors too old", rate(family("gramme_feed_cursors_too_old_total"), "job")));
         panel(
-                Families.FEED_LAG,
+                family("gramme_feed_behind_seconds"),
                 "Feed lag by node, p99 (10 s means 10 s or more)",
                 "s",
-                new PanelQuery("{{instance}}", quantile("0.99", Families.FEED_LAG, "instance")));
+                new PanelQuery("{{instance}}", quantile("0.99", family("gramme_feed_behind_seconds"), "instance")));
     }
 
     private void regionsRow() {
         startRow("Regions");
         panel(
-                Families.REGION_LAG,
+                family("gramme_region_lag_seconds"),
                 "Replication lag, by node and receiving region",
                 "s",
-                new PanelQuery("{{instance}} to {{to_region}}", selector(Families.REGION_LAG)));
+                new PanelQuery("{{instance}} to {{to_region}}", selector(family("gramme_region_lag_seconds"))));
         panel(
-                Families.REGION_DUE,
+                family("gramme_region_partitions_due"),
                 "Partitions to push, by node and receiving region",
                 "short",
-                new PanelQuery("{{instance}} to {{to_region}}", selector(Families.REGION_DUE)));
+                new PanelQuery("{{instance}} to {{to_region}}", selector(family("gramme_region_partitions_due"))));
         panel(
-                Families.REGION_RELAYS,
+                family("gramme_region_relays_total"),
                 "Relays to other regions",
                 "ops",
-                new PanelQuery("{{outcome}}", rate(Families.REGION_RELAYS, "outcome")));
+                new PanelQuery("{{outcome}}", rate(family("gramme_region_relays_total"), "outcome")));
         panel(
-                Families.REGION_BYTES,
+                family("gramme_region_bytes_total"),
                 "Traffic to other regions",
                 "Bps",
-                new PanelQuery("{{kind}}", rate(Families.REGION_BYTES, "kind")));
+                new PanelQuery("{{kind}}", rate(family("gramme_region_bytes_total"), "kind")));
     }
 
     private void repairRow() {
         startRow("Handoff and repair");
-        perNodePanel(Families.HINTS_PENDING, "Pending hints", "short");
-        perNodePanel(Families.HINTS_OLDEST, "Age of the oldest hint", "s");
-        perNodePanel(Families.PARTITIONS_DUE, "Partitions due for repair", "short");
+        perNodePanel(family("gramme_hints_pending"), "Pending hints", "short");
+        perNodePanel(family("gramme_hints_oldest_seconds"), "Age of the oldest hint", "s");
+        perNodePanel(family("gramme_antientropy_partitions_due"), "Partitions due for repair", "short");
         stalenessPanels();
-        perNodePanel(Families.INDEXES_BUILDING, "Indexes being built", "short");
+        perNodePanel(family("gramme_indexes_building"), "Indexes being built", "short");
         panel(
-                Families.KEYS_REPAIRED,
+                family("gramme_antientropy_keys_repaired_total"),
                 "Keys repaired per second",
                 "short",
-                new PanelQuery("{{instance}}", rate(Families.KEYS_REPAIRED, "instance")));
+                new PanelQuery("{{instance}}", rate(family("gramme_antientropy_keys_repaired_total"), "instance")));
         panel(
-                Families.BACKGROUND_BYTES,
+                family("gramme_background_bytes_total"),
                 "Background work: transfers, repair, hints, compaction, indexes",
                 "Bps",
-                new PanelQuery("{{task}}", rate(Families.BACKGROUND_BYTES, "task")));
-        perNodePanel(Families.EPOCH, "Ring epoch by node", "short");
+                new PanelQuery("{{task}}", rate(family("gramme_background_bytes_total"), "task")));
+        perNodePanel(family("gramme_ring_epoch"), "Ring epoch by node", "short");
     }
 
     /** Without evidence, these panels show a gap instead of zero. */
@@ -292,91 +309,97 @@ final class Dashboard {
         String incomplete = comparisons("incomplete");
         String all = comparisons("current|superseded|incomplete");
         panel(
-                Families.READ_COMPARISONS,
+                family("gramme_read_comparisons_total"),
                 "Share of reads superseded by a late reply",
                 "percentunit",
                 new PanelQuery(
                         "superseded",
                         superseded + " / " + all + " unless (" + superseded + " == 0 and " + incomplete + " > 0)"),
                 new PanelQuery("not compared with all owners", incomplete + " / " + all));
-        perNodePanel(Families.AGREED_AGE, "Age up to which replicas are known to agree (a gap means unknown)", "s");
-        perNodePanel(Families.UNCOMPARED_PAIRS, "Pairs of replicas not compared yet", "short");
+        perNodePanel(
+                family("gramme_replicas_agreed_age_seconds"),
+                "Age up to which replicas are known to agree (a gap means unknown)",
+                "s");
+        perNodePanel(family("gramme_replicas_uncompared_pairs"), "Pairs of replicas not compared yet", "short");
     }
 
     private static String comparisons(String results) {
-        return "sum(rate(" + selector(Families.READ_COMPARISONS, "result=~\"" + results + "\"")
+        return "sum(rate(" + selector(family("gramme_read_comparisons_total"), "result=~\"" + results + "\"")
                 + "[$__rate_interval]))";
     }
 
     private void capacityRow() {
         startRow("Capacity");
         panel(
-                Families.STORAGE_BYTES,
+                family("gramme_storage_bytes"),
                 "Free disk",
                 "bytes",
-                new PanelQuery("{{instance}}", selector(Families.STORAGE_BYTES, "kind=\"free\"")));
+                new PanelQuery("{{instance}}", selector(family("gramme_storage_bytes"), "kind=\"free\"")));
         panel(
-                Families.STORAGE_BYTES,
+                family("gramme_storage_bytes"),
                 "Used disk",
                 "bytes",
-                new PanelQuery("{{instance}} {{kind}}", selector(Families.STORAGE_BYTES, "kind!=\"free\"")));
+                new PanelQuery("{{instance}} {{kind}}", selector(family("gramme_storage_bytes"), "kind!=\"free\"")));
         panel(
-                Families.STORAGE_LOGICAL_BYTES,
+                family("gramme_storage_logical_bytes"),
                 "Live records before and after compression",
                 "bytes",
-                new PanelQuery("{{instance}} logical", selector(Families.STORAGE_LOGICAL_BYTES)),
-                new PanelQuery("{{instance}} on disk", selector(Families.STORAGE_BYTES, "kind=\"log_live\"")));
+                new PanelQuery("{{instance}} logical", selector(family("gramme_storage_logical_bytes"))),
+                new PanelQuery("{{instance}} on disk", selector(family("gramme_storage_bytes"), "kind=\"log_live\"")));
         panel(
-                Families.JVM_MEMORY_USED,
+                family("jvm_memory_used_bytes"),
                 "Heap in use",
                 "percentunit",
                 new PanelQuery(
                         "{{instance}}",
-                        selector(Families.JVM_MEMORY_USED, "area=\"heap\"") + " / "
-                                + selector(Families.JVM_MEMORY_MAX, "area=\"heap\"")));
+                        selector(family("jvm_memory_used_bytes"), "area=\"heap\"") + " / "
+                                + selector(family("jvm_memory_max_bytes"), "area=\"heap\"")));
         panel(
-                Families.MEMORY_USED,
+                family("gramme_memory_used_bytes"),
                 "Memory budget in use, by pool",
                 "percentunit",
                 new PanelQuery(
                         "{{instance}} {{pool}}",
-                        selector(Families.MEMORY_USED) + " / " + selector(Families.MEMORY_LIMIT)));
+                        selector(family("gramme_memory_used_bytes")) + " / "
+                                + selector(family("gramme_memory_limit_bytes"))));
         panel(
-                Families.SHED,
+                family("gramme_shed_total"),
                 "Requests refused for lack of memory",
                 "reqps",
                 new PanelQuery(
                         "{{instance}} {{reason}}",
                         "sum by (instance, reason) (rate("
-                                + selector(Families.SHED, "reason=~\"memory|read_memory|slow_client\"")
+                                + selector(family("gramme_shed_total"), "reason=~\"memory|read_memory|slow_client\"")
                                 + "[$__rate_interval]))"));
-        perNodePanel(Families.HTTP_CONNECTIONS, "Client connections", "short");
+        perNodePanel(family("gramme_http_connections"), "Client connections", "short");
         panel(
-                Families.INFLIGHT,
+                family("gramme_inflight"),
                 "In-flight requests and the limit per shard",
                 "short",
-                new PanelQuery("{{instance}} {{kind}}", selector(Families.INFLIGHT)),
-                new PanelQuery("{{instance}} limit", selector(Families.INFLIGHT_LIMIT)));
-        perNodePanel(Families.CERTIFICATE, "Time until certificate expiry", "s");
+                new PanelQuery("{{instance}} {{kind}}", selector(family("gramme_inflight"))),
+                new PanelQuery("{{instance}} limit", selector(family("gramme_inflight_limit"))));
+        perNodePanel(family("gramme_tls_certificate_remaining_seconds"), "Time until certificate expiry", "s");
     }
 
     private void bucketsRow() {
         startRow("Buckets");
         panel(
-                Families.BUCKET_BYTES,
+                family("gramme_bucket_bytes"),
                 "Size of all copies, by bucket",
                 "bytes",
-                new PanelQuery("{{bucket}}", "sum by (bucket) (" + selector(Families.BUCKET_BYTES) + ")"));
+                new PanelQuery("{{bucket}}", "sum by (bucket) (" + selector(family("gramme_bucket_bytes")) + ")"));
         panel(
-                Families.BUCKET_QUOTA_USED,
+                family("gramme_bucket_quota_used_ratio"),
                 "Used quota on the fullest node",
                 "percentunit",
-                new PanelQuery("{{bucket}}", "max by (bucket) (" + selector(Families.BUCKET_QUOTA_USED) + ") > 0"));
+                new PanelQuery(
+                        "{{bucket}}",
+                        "max by (bucket) (" + selector(family("gramme_bucket_quota_used_ratio")) + ") > 0"));
         panel(
-                Families.BUCKET_REFUSALS,
+                family("gramme_bucket_refusals_total"),
                 "Refused requests by bucket",
                 "reqps",
-                new PanelQuery("{{bucket}}", rate(Families.BUCKET_REFUSALS, "bucket")));
+                new PanelQuery("{{bucket}}", rate(family("gramme_bucket_refusals_total"), "bucket")));
     }
 
     /** Each bucket's burn rate over a time window. A rate of 1 spends the error budget in 30 days. */
@@ -384,6 +407,13 @@ final class Dashboard {
         String rangeSelector = "{" + CLUSTER_SELECTOR + "}[" + window + "]";
         return "avg_over_time(gramme:missed:rate5m" + rangeSelector + ") / avg_over_time(gramme:requests:rate5m"
                 + rangeSelector + ") / gramme:objective:allowed";
+    }
+
+    private static Family family(String name) {
+        return FAMILIES.stream()
+                .filter(family -> family.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("there is no metric " + name));
     }
 
     private static String selector(Family family, String... matchers) {

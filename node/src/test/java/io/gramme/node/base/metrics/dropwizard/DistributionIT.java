@@ -2,6 +2,7 @@ package io.gramme.node.base.metrics.dropwizard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.base.metrics.Family;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ObjectiveRecorderTest {
     private final MetricRegistry registry = new MetricRegistry();
-    private final ObjectiveMetrics metrics = new ObjectiveRecorder(new Instruments(registry));
+    private final ObjectiveMetrics metrics = new ObjectiveRecorder(new DropwizardRegistry(registry));
 
     @Test
     void exportsTheObjectivesAndCountsOfABucket() {
@@ -18,7 +18,7 @@ class ObjectiveRecorderTest {
         cart.counted(Objective.AVAILABILITY, true);
         cart.counted(Objective.AVAILABILITY, false);
         String bucketLabel = "bucket=\"ca\\\"rt\\n\\\\\"";
-        assertThat(PrometheusText.of(registry).lines())
+        assertThat(PrometheusText.of(registry, DropwizardMetrics.families()).lines())
                 .contains(
                         "gramme_objective_requests_total{" + bucketLabel + ",objective=\"availability\"} 2",
                         "gramme_objective_missed_total{" + bucketLabel + ",objective=\"availability\"} 1",
@@ -34,12 +34,12 @@ class ObjectiveRecorderTest {
             metrics.bucket("b" + i, false).counted(Objective.AVAILABILITY, false);
             metrics.bucket("own" + i, true).counted(Objective.AVAILABILITY, false);
         }
-        long series = PrometheusText.of(registry)
+        long series = PrometheusText.of(registry, DropwizardMetrics.families())
                 .lines()
                 .filter(line -> line.startsWith("gramme_objective_requests_total") && line.contains("availability"))
                 .count();
         assertThat(series).isEqualTo(2 * ObjectiveRecorder.MAX_BUCKETS + 1);
-        assertThat(PrometheusText.of(registry))
+        assertThat(PrometheusText.of(registry, DropwizardMetrics.families()))
                 .containsPattern("requests_total\\{bucket=\"other\",objective=\"availability\"} [0-9]{4}");
     }
 }

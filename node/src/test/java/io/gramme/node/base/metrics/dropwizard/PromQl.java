@@ -1,5 +1,6 @@
 package io.gramme.node.base.metrics.dropwizard;
 
+import io.gramme.node.base.metrics.Family;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -19,7 +20,7 @@ final class PromQl {
     private static final Set<String> ADDED_LABELS = Set.of("job", "namespace", "instance", "objective");
 
     private static final Map<String, Family> FAMILIES =
-            Families.ALL.stream().collect(Collectors.toMap(Family::name, family -> family));
+            DropwizardMetrics.families().stream().collect(Collectors.toMap(Family::name, family -> family));
 
     private PromQl() {}
 

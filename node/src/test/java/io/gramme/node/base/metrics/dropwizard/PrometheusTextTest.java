@@ -10,6 +10,7 @@ import io.gramme.node.base.metrics.BackgroundMetrics;
 import io.gramme.node.base.metrics.BucketUsage;
 import io.gramme.node.base.metrics.ClusterHealthSample;
 import io.gramme.node.base.metrics.CoordinatorMetrics;
+import io.gramme.node.base.metrics.Family;
 import io.gramme.node.base.metrics.HandoffMetrics;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.metrics.MembershipMetrics;
@@ -33,7 +34,7 @@ class PrometheusTextTest {
         ExpositionParser parsed = ExpositionParser.parse(metrics.prometheusText());
         assertThat(parsed.types().keySet())
                 .containsExactlyElementsOf(
-                        Families.ALL.stream().map(Family::name).toList());
+                        DropwizardMetrics.families().stream().map(Family::name).toList());
         assertThat(parsed.value("gramme_build_info", Map.of("version", "0.1\"\\\n", "commit", "abc")))
                 .isOne();
         assertThat(parsed.value("gramme_coordinator_seconds_sum", Map.of("op", "get", "result", "ok")))
@@ -128,7 +129,7 @@ class PrometheusTextTest {
 
     @Test
     void namesFollowTheConventions() {
-        for (Family family : Families.ALL) {
+        for (Family family : DropwizardMetrics.families()) {
             assertThat(family.name()).matches("(gramme|jvm)_[a-z_]+");
             assertThat(family.name().endsWith("_total"))
                     .as(family.name())
@@ -138,7 +139,8 @@ class PrometheusTextTest {
             }
             assertThat(family.help()).endsWith(".");
         }
-        assertThatThrownBy(() -> Families.SHED.with()).hasMessageContaining("labels");
+        assertThatThrownBy(() -> new Family("gramme_shed_total", Family.Kind.COUNTER, "", List.of("reason")).with())
+                .hasMessageContaining("labels");
     }
 
     @Test

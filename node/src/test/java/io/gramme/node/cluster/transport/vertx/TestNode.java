@@ -79,7 +79,7 @@ final class TestNode implements AutoCloseable {
     };
 
     /** Counts the events that the tests check. */
-    static final class Counts implements TransportMetrics {
+    static final class Counts extends TransportMetrics {
         final AtomicInteger open = new AtomicInteger();
         final AtomicInteger openedConnections = new AtomicInteger();
         final AtomicInteger brokenStreams = new AtomicInteger();

@@ -1,4 +1,4 @@
-package io.gramme.node.base.metrics.dropwizard;
+package io.gramme.node.base.metrics;
 
 import java.util.List;
 
@@ -9,7 +9,7 @@ import java.util.List;
  * @param help a one-sentence description
  * @param labels the label names, in the order of their values
  */
-record Family(String name, Kind kind, String help, List<String> labels) {
+public record Family(String name, Kind kind, String help, List<String> labels) {
     private static final List<Long> MICROS_BOUNDS = List.of(
             100L,
             250L,
@@ -30,7 +30,7 @@ record Family(String name, Kind kind, String help, List<String> labels) {
     private static final List<Long> NUMBER_BOUNDS = List.of(0L, 1L, 2L, 3L, 5L, 10L, 25L, 50L, 100L, 250L, 1_000L);
 
     /** The type of a metric. */
-    enum Kind {
+    public enum Kind {
         COUNTER("counter", 1),
         GAUGE("gauge", 1),
         /** A histogram recorded in microseconds and reported in seconds. */
@@ -47,17 +47,17 @@ record Family(String name, Kind kind, String help, List<String> labels) {
         }
 
         /** Prometheus type. */
-        String type() {
+        public String type() {
             return type;
         }
 
         /** Returns the factor that converts a recorded value to the base unit. */
-        double scale() {
+        public double scale() {
             return scale;
         }
 
         /** Upper bounds of a histogram's buckets, in recorded units, ascending. */
-        List<Long> bounds() {
+        public List<Long> bounds() {
             return switch (this) {
                 case COUNTER, GAUGE -> List.of();
                 case SECONDS -> MICROS_BOUNDS;
@@ -66,24 +66,8 @@ record Family(String name, Kind kind, String help, List<String> labels) {
         }
     }
 
-    static Family counter(String name, String help, String... labels) {
-        return new Family(name, Kind.COUNTER, help, List.of(labels));
-    }
-
-    static Family gauge(String name, String help, String... labels) {
-        return new Family(name, Kind.GAUGE, help, List.of(labels));
-    }
-
-    static Family secondsHistogram(String name, String help, String... labels) {
-        return new Family(name, Kind.SECONDS, help, List.of(labels));
-    }
-
-    static Family numberHistogram(String name, String help, String... labels) {
-        return new Family(name, Kind.NUMBERS, help, List.of(labels));
-    }
-
     /** Returns the series name with these label values, as used by both Prometheus and the registry. */
-    String with(String... values) {
+    public String with(String... values) {
         if (values.length != labels.size()) {
             throw new IllegalArgumentException(name + " has labels " + labels);
         }

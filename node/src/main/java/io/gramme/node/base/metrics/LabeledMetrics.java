@@ -1,22 +1,21 @@
-package io.gramme.node.base.metrics.dropwizard;
+package io.gramme.node.base.metrics;
 
-import io.gramme.node.base.metrics.Label;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Function;
 
 /** Holds one metric for each value of a family's only label. */
-final class LabeledMetrics<E extends Enum<E> & Label, M> {
+public final class LabeledMetrics<E extends Enum<E> & Label, M> {
     private final Map<E, M> metrics;
 
-    LabeledMetrics(Class<E> label, Function<String, M> factory) {
+    public LabeledMetrics(Class<E> label, Function<String, M> factory) {
         this.metrics = new EnumMap<>(label);
         for (E value : label.getEnumConstants()) {
             metrics.put(value, factory.apply(value.text()));
         }
     }
 
-    M of(E value) {
+    public M of(E value) {
         M metric = metrics.get(value);
         if (metric == null) {
             throw new IllegalStateException("no metric for " + value);
