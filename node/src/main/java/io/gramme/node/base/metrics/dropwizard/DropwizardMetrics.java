@@ -53,7 +53,8 @@ public final class DropwizardMetrics {
     /** Returns every metric that a node can have, ordered by name. */
     static List<Family> families() {
         DropwizardMetrics metrics = new DropwizardMetrics(new MetricRegistry(), "", "");
-        Stream.<Supplier<Object>>of(
+        // Each group declares its metrics when it is created.
+        Stream.<Runnable>of(
                         metrics::coordinator,
                         metrics::storage,
                         metrics::handoff,
@@ -65,7 +66,7 @@ public final class DropwizardMetrics {
                         metrics::purge,
                         metrics::background,
                         metrics::admission)
-                .forEach(Supplier::get);
+                .forEach(Runnable::run);
         return metrics.instruments.families();
     }
 

@@ -135,6 +135,10 @@ final class Dashboard {
                         "sum by (bucket) (rate("
                                 + selector(family("gramme_objective_requests_total"), "objective=\"availability\"")
                                 + "[$__rate_interval]))"));
+        healthPanels();
+    }
+
+    private void healthPanels() {
         panel(
                 family("gramme_ring_partitions"),
                 "Partitions with unavailable owners",
