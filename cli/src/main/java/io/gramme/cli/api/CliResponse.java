@@ -100,6 +100,11 @@ public record CliResponse(URI baseUri, int status, Map<String, String> headers, 
         return isRateLimited() || isOverloaded();
     }
 
+    /** Whether a node responded that it was too slow, for example because it was paused. */
+    boolean isLate() {
+        return problemType().matches("attempt-expired|quorum-timeout");
+    }
+
     public boolean isOverloaded() {
         return problemType().equals("overloaded");
     }

@@ -86,7 +86,10 @@ public final class RetryPolicy {
         return this;
     }
 
-    /** For a bulk load, which should outlast an overload or a rate limit: such refusals do not count as failures at first. */
+    /**
+     * For a bulk load, which should outlast an overload, a rate limit or a node's pauses. Responses that report these do
+     * not count as failures at first.
+     */
     public RetryPolicy outlastingOverload() {
         excusableOverloads = MAX_EXCUSED_OVERLOADS;
         return this;
@@ -124,7 +127,7 @@ public final class RetryPolicy {
             } while (next == Next.RESTART);
             response = received;
             failures += received.isNotServing() ? 0 : 1;
-            if (excusableOverloads > 0 && received.isBusy()) {
+            if (excusableOverloads > 0 && (received.isBusy() || received.isLate())) {
                 excusableOverloads--;
                 maxFailures++;
             }

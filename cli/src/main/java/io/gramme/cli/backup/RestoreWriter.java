@@ -171,8 +171,9 @@ final class RestoreWriter implements AutoCloseable {
                 String detail = describe(change.next()) + ": "
                         + result.path("problem").path("detail").asText();
                 ObjectNode problem = Json.object().put("detail", detail);
-                if (result.at("/problem/type").asText().matches(".*/(overloaded|quota-exceeded|bucket-.*)")) {
-                    problem.set("type", result.at("/problem/type"));
+                String type = result.at("/problem/type").asText();
+                if (type.matches(".*/(overloaded|attempt-expired|quorum-timeout|quota-exceeded|bucket-.*)")) {
+                    problem.put("type", type);
                 }
                 byte[] body = Json.compact(problem).getBytes(StandardCharsets.UTF_8);
                 response = new CliResponse(

@@ -111,11 +111,12 @@ class RestoreWriterTest {
         assertThat(sent.stream().anyMatch(put -> !put.has("document"))).isEqualTo(becomesPlain);
     }
 
-    @Test
-    void outlastsALongOverload() throws IOException {
-        problem = "overloaded";
+    @ParameterizedTest
+    @CsvSource({"503, overloaded", "408, attempt-expired", "504, quorum-timeout"})
+    void outlastsALongOverloadOrRepeatedPauses(int status, String type) throws IOException {
+        problem = type;
         int[] statuses =
-                IntStream.rangeClosed(0, 20).map(i -> i < 20 ? 503 : 204).toArray();
+                IntStream.rangeClosed(0, 20).map(i -> i < 20 ? status : 204).toArray();
 
         assertThat(write("", statuses)).isEmpty();
         assertThat(sent).hasSize(22);
