@@ -126,6 +126,11 @@ final class RestoreWriter implements AutoCloseable {
         }
 
         @Override
+        public int operationsLeft(Change change) {
+            return change.operations.size();
+        }
+
+        @Override
         public void writeAlone(int turn, Change change) {
             try {
                 while (!change.isFinished()) {

@@ -23,7 +23,7 @@ public final class BulkWriter<T> implements AutoCloseable {
     public static final int DEFAULT_WRITES_IN_FLIGHT = 256;
 
     private static final int BATCH_KEYS = 200;
-    private static final int MAX_BATCH_ATTEMPTS = 4;
+    private static final int MAX_FAILED_BATCHES = 4;
     private static final int MAX_UNSENT_BYTES = 1 << 20;
     private static final long MAX_RUNNING_BYTES = 8 << 20;
 
@@ -34,6 +34,11 @@ public final class BulkWriter<T> implements AutoCloseable {
 
         /** Settles one change, with retries that outlast a restart or an overload. */
         void writeAlone(int turn, T change);
+
+        /** The number of operations that a change still needs. An attempt that lowers it has made progress. */
+        default int operationsLeft(T change) {
+            return 1;
+        }
 
         /** Settles the changes for which batches keep failing. */
         default void writeRest(int turn, List<T> changes) {
@@ -99,16 +104,25 @@ public final class BulkWriter<T> implements AutoCloseable {
         running.add(new Running(threads.submit(() -> write(owner, batch.changes)), batch.bytes));
     }
 
-    /** After a failure, one change goes ahead alone. Once it has succeeded, the others are sent as a batch again. */
+    /**
+     * After a failure, one change goes ahead alone. Once it has succeeded, the others are sent as a batch again, until
+     * several batches in succession have made no progress.
+     */
     private void write(int owner, List<T> changes) {
         List<T> pending = changes;
-        for (int i = 0; i < MAX_BATCH_ATTEMPTS && !pending.isEmpty(); i++) {
-            pending = batches.attempt(owner + i, pending);
+        for (int turn = owner, failures = 0; failures < MAX_FAILED_BATCHES && !pending.isEmpty(); turn++) {
+            int operationsBefore = operationsLeft(pending);
+            pending = batches.attempt(turn, pending);
+            failures = operationsLeft(pending) < operationsBefore ? 0 : failures + 1;
             if (!pending.isEmpty()) {
-                batches.writeAlone(owner + i + 1, pending.remove(0));
+                batches.writeAlone(turn + 1, pending.remove(0));
             }
         }
         batches.writeRest(owner, pending);
+    }
+
+    private int operationsLeft(List<T> changes) {
+        return changes.stream().mapToInt(batches::operationsLeft).sum();
     }
 
     private void awaitOldest() {

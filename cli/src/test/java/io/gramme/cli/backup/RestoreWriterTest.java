@@ -141,6 +141,24 @@ class RestoreWriterTest {
     }
 
     @Test
+    void keepsWritingBatchesWhileEachOfThemMakesProgress() throws IOException {
+        List<Integer> sizes = new ArrayList<>();
+        RestoreWriter.Sender node = (turn, operations) -> {
+            sizes.add(operations.size());
+            List<String> results = new ArrayList<>(Collections.nCopies(operations.size(), "{'status':204}"));
+            results.set(0, operations.size() > 1 ? "{'status':503}" : "{'status':204}");
+            return BatchNodes.Response.of(new CliResponse(
+                    URI.create("http://127.0.0.1"), 200, Map.of(), json("{'results':" + results + "}")));
+        };
+        String sixSiblings = Collections.nCopies(6, "{'op':'put','bucket':'b','key':'k','text':'a'}")
+                .toString();
+
+        assertThat(write(node, sixSiblings, 100)).isEmpty();
+
+        assertThat(sizes).filteredOn(size -> size > 1).containsExactly(100, 99, 98, 97, 96, 95);
+    }
+
+    @Test
     void stopsWithoutPermission() {
         assertThatThrownBy(() -> write("", 403)).hasMessageContaining("the restore is incomplete: b/k");
     }
