@@ -138,6 +138,15 @@ public interface Files {
         }
     }
 
+    /** An append found the disk full. Another program may have freed space since. */
+    final class NoSpace extends IOException {
+        private static final long serialVersionUID = 1;
+
+        public NoSpace(IOException cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
     /** An append-only file. Not thread-safe. */
     interface AppendFile extends AutoCloseable {
         /**

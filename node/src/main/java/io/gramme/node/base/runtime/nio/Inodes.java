@@ -89,7 +89,7 @@ final class Inodes {
     }
 
     /** Java reports ENOSPC only as text in the system's language. Writing to /dev/full yields that text. */
-    private static String noSpaceText() {
+    static String noSpaceText() {
         try {
             Files.write(Path.of("/dev/full"), new byte[1], StandardOpenOption.WRITE);
         } catch (FileSystemException deviceError) {

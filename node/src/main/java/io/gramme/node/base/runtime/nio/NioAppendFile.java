@@ -1,6 +1,7 @@
 package io.gramme.node.base.runtime.nio;
 
 import io.gramme.node.base.runtime.Files.AppendFile;
+import io.gramme.node.base.runtime.Files.NoSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -53,7 +54,8 @@ final class NioAppendFile implements AppendFile {
             }
             return offset;
         } catch (IOException e) {
-            throw NioFiles.withPath(path, e);
+            IOException failure = NioFiles.withPath(path, e);
+            throw Inodes.noSpaceText().equals(e.getMessage()) ? new NoSpace(failure) : failure;
         }
     }
 

@@ -33,6 +33,8 @@ public final class LogWriter {
     private static final long SPACE_CHECK_MILLIS = 1000;
     /** On a nearly full disk, appends wait unless this much would remain free for the next segment and small files. */
     private static final long MIN_FREE_BYTES = 64 << 10;
+    /** A disk that keeps refusing appends although it reports free space is faulty. */
+    private static final int MAX_APPEND_ATTEMPTS = 10;
 
     private final LogSettings settings;
     private final Files files;
@@ -192,13 +194,17 @@ public final class LogWriter {
             deliver(appended, Durability.DURABLE);
             active.roll(batch.bytes());
         }
-        try {
-            appended.add(new Committed(submission, active.append(batch)));
-        } catch (IOException e) {
-            if (hasSpace()) {
-                throw e;
+        for (int attempt = 1; ; attempt++) {
+            try {
+                appended.add(new Committed(submission, active.append(batch)));
+                break;
+            } catch (IOException e) {
+                if (!hasSpace()) {
+                    return false;
+                } else if (!(e instanceof Files.NoSpace) || attempt == MAX_APPEND_ATTEMPTS) {
+                    throw e;
+                }
             }
-            return false;
         }
         bytesSinceSpaceCheck += batch.bytes();
         unsyncedRecords += batch.frameCount();

@@ -392,7 +392,9 @@ public final class SimFiles implements Files {
             record(new DiskOperation.Append(inode.id, offset, written));
         }
         if (acceptedBytes < bytes.length) {
-            throw new InjectedFault(path + (full ? ": no space left on device" : ": injected short write"));
+            throw full
+                    ? new NoSpace(new InjectedFault(path + ": no space left on device"))
+                    : new InjectedFault(path + ": injected short write");
         }
     }
 

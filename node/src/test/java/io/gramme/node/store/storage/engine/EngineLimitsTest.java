@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.node.base.runtime.DurableCell;
 import io.gramme.node.base.runtime.sim.Crash;
+import io.gramme.node.base.runtime.sim.DiskFaults;
 import io.gramme.node.base.runtime.sim.ScriptedFaults;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.store.storage.KeySpace;
@@ -270,6 +271,36 @@ class EngineLimitsTest {
         fixture.loops.advance(15_000);
         assertThat(reserve(fixture, WriteKind.ORDINARY, 100_000)).isInstanceOf(Reserved.class);
         assertThat(fixture.fatalErrors).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, Integer.MAX_VALUE})
+    void anAppendIsRepeatedForAWhileIfTheFullDiskHasSpaceAgain(int fullAppends) {
+        SimFiles files = SimFiles.empty();
+        files.setCapacity(400L << 20);
+        EngineFixture fixture = new EngineFixture(files, 1);
+        files.inject(new DiskFaults() {
+            private int appends;
+
+            @Override
+            public int bytesAppended(String path, int bytes) {
+                files.setOtherUsageBytes(appends++ < fullAppends ? 400L << 20 : 0);
+                return bytes;
+            }
+
+            @Override
+            public boolean failsSpaceQuery() {
+                files.setOtherUsageBytes(0);
+                return false;
+            }
+        });
+        List<String> acknowledged = new ArrayList<>();
+
+        fixture.put("key", "v", () -> acknowledged.add("key"));
+        fixture.loops.advance(2_000);
+
+        assertThat(acknowledged).hasSize(fullAppends == 1 ? 1 : 0);
+        assertThat(fixture.fatalErrors).hasSize(fullAppends == 1 ? 0 : 1);
     }
 
     /** With a few bytes left, the first append is partly written before it fails. */
