@@ -261,6 +261,10 @@ final class ProtocolGuard extends ChannelDuplexHandler {
         }
         responseStarted = false;
         isResponsePending = false;
+        if (hasSmallResponse) {
+            // Otherwise a watch would disconnect a client that closes its sending side before the delayed flush.
+            input.onEnd(() -> {});
+        }
         lastActiveMillis = preprocessor.monotonicMillis();
         context.write(message, promise.unvoid().addListener(written -> input.setResponding(false)));
         if (discardingInput) {

@@ -55,8 +55,8 @@ public final class Query {
     /** Returns a view for a route that accepts these names. The errors that it records remain its own. */
     Query allowing(Set<String> allowedNames) {
         Query view = new Query(values, bytes);
-        view.problem = problem;
         view.checkNames(allowedNames);
+        view.problem = view.problem == null ? problem : view.problem;
         return view;
     }
 

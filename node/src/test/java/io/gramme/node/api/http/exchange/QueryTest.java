@@ -23,6 +23,7 @@ class QueryTest {
     @Test
     void describesEveryKindOfInvalidParameter() {
         assertThat(problemDetail("q=1")).contains("unknown parameter q");
+        assertThat(problemDetail("q=1&q=2")).contains("unknown parameter q");
         assertThat(problemDetail("r=1&r=2")).contains("given twice");
         assertThat(problemDetail("r=%zz")).contains("percent-escape");
         assertThat(problemDetail("r=0")).contains("from 1 to 3");
