@@ -33,6 +33,8 @@ public final class LogWriter {
     private static final long SPACE_CHECK_MILLIS = 1000;
     /** On a nearly full disk, appends wait unless this much would remain free for the next segment and small files. */
     private static final long MIN_FREE_BYTES = 64 << 10;
+    /** If another program suddenly fills the disk, appends take at most this much of {@link #MIN_FREE_BYTES}. */
+    private static final long MAX_UNCHECKED_BYTES = 16 << 10;
     /** A disk that keeps refusing appends although it reports free space is faulty. */
     private static final int MAX_APPEND_ATTEMPTS = 10;
 
@@ -51,6 +53,7 @@ public final class LogWriter {
     private Consumer<DiskSpaceState> onDiskSpace = state -> {};
     private Supplier<SpaceClaims> claims = () -> SpaceClaims.NONE;
     private long spaceCheckBytes = SPACE_CHECK_BYTES;
+    private long uncheckedBytes;
     private long bytesSinceSpaceCheck;
     private boolean checkScheduled;
     /** When the last fsync began and ended. */
@@ -182,12 +185,16 @@ public final class LogWriter {
         }
     }
 
-    /** Returns {@code false} if the disk has no space. A disk that had plenty is queried only after a failure. */
+    /** Returns {@code false} if the disk has no space. Small appends to a disk that had plenty skip the query. */
     private boolean tryAppend(Submission submission, List<Committed> appended) throws IOException {
         ShardBatch batch = submission.batch();
         boolean fits = active.fits(batch.bytes());
-        if ((!fits || diskSpace.isNearlyFull()) && !hasSpace()) {
-            return false;
+        uncheckedBytes += batch.bytes();
+        if (!fits || uncheckedBytes > MAX_UNCHECKED_BYTES || diskSpace.isNearlyFull()) {
+            if (!hasSpace()) {
+                return false;
+            }
+            uncheckedBytes = 0;
         }
         if (!fits && canRoll()) {
             force();

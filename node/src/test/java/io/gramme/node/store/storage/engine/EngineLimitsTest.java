@@ -16,6 +16,7 @@ import io.gramme.node.store.storage.Storage.Reserved;
 import io.gramme.node.store.storage.Storage.WriteKind;
 import io.gramme.node.store.storage.log.LogSettings;
 import io.gramme.node.store.storage.log.SyncMode;
+import io.gramme.node.store.tree.TreeKey;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import java.io.IOException;
@@ -301,6 +302,24 @@ class EngineLimitsTest {
 
         assertThat(acknowledged).hasSize(fullAppends == 1 ? 1 : 0);
         assertThat(fixture.fatalErrors).hasSize(fullAppends == 1 ? 0 : 1);
+    }
+
+    @Test
+    void theLogLeavesRoomForARestartOnADiskThatIsSuddenlyAlmostFull() throws IOException {
+        SimFiles files = SimFiles.empty();
+        files.setCapacity(400L << 20);
+        EngineFixture fixture =
+                new EngineFixture(files, 1, EngineSettings.of(EngineFixture.PARTITIONS, new TreeKey(1, 2), 1));
+        fixture.put("before", "v");
+        files.setOtherUsageBytes(files.space().freeBytes() - (200 << 10));
+
+        List<String> acknowledged = new ArrayList<>();
+        for (int i = 0; acknowledged.size() == i; i++) {
+            fixture.put("key" + i, "v".repeat(1_000), () -> acknowledged.add("key"));
+            fixture.loops.advance(1);
+        }
+
+        assertThat(files.space().freeBytes()).isBetween(48L << 10, 66L << 10);
     }
 
     /** With a few bytes left, the first append is partly written before it fails. */
