@@ -55,8 +55,8 @@ public final class Query {
     /** Returns a view for a route that accepts these names. The errors that it records remain its own. */
     Query allowing(Set<String> allowedNames) {
         Query view = new Query(values, bytes);
+        view.problem = problem;
         view.checkNames(allowedNames);
-        view.problem = view.problem == null ? problem : view.problem;
         return view;
     }
 
@@ -71,15 +71,18 @@ public final class Query {
         }
     }
 
+    /** An unknown name replaces any other error, whose advice would suggest that the route takes the parameter. */
     private void checkNames(Set<String> allowedNames) {
         for (String name : values.keySet()) {
-            if (problem == null && !allowedNames.contains(name)) {
+            if (!allowedNames.contains(name)) {
+                problem = null;
                 recordError(
                         name.equals(REGIONS)
                                 ? "the parameter regions does not apply to this route; only a read or write of one plain"
                                         + " key, item or document takes it"
                                 : "unknown parameter " + name + "; this route takes "
                                         + String.join(", ", new TreeSet<>(allowedNames)));
+                return;
             }
         }
     }
