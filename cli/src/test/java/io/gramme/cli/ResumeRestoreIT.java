@@ -258,11 +258,14 @@ class ResumeRestoreIT extends FakeNodeRestore {
 
     @Test
     void aRepeatedCommandRevivesNoKeyAfterAnotherMachineHasContinuedTheRestore() throws IOException {
-        Result refused = restore(interruptRestore(NOW + Duration.ofHours(1).toMillis()));
+        String arguments = interruptRestore(NOW + Duration.ofHours(1).toMillis());
+        int batchesOfFirstRun = bodies("POST /v1/batch").size();
+
+        Result refused = restore(arguments);
 
         assertThat(refused.code()).as("%s", refused).isOne();
         assertThat(refused.err()).contains("another run has continued", "may have been deleted");
-        assertThat(bodies("POST /v1/batch")).hasSize(1);
+        assertThat(bodies("POST /v1/batch")).hasSize(batchesOfFirstRun);
         assertThat(followOnAnotherMachine(commandAfter("even if they were deleted", refused))
                         .out())
                 .contains("keys written: 1");

@@ -173,22 +173,26 @@ final class RestoreWriter implements AutoCloseable {
             if (settle(change, result)) {
                 finishedKeys.addAndGet(change.isFinished() ? 1 : 0);
             } else if (response.isSuccess() || response.isRetryable()) {
-                String detail = describe(change.next()) + ": "
-                        + result.path("problem").path("detail").asText();
-                ObjectNode problem = Json.object().put("detail", detail);
-                String type = result.at("/problem/type").asText();
-                if (type.matches(".*/(overloaded|attempt-expired|quorum-timeout|quota-exceeded|bucket-.*)")) {
-                    problem.put("type", type);
-                }
-                byte[] body = Json.compact(problem).getBytes(StandardCharsets.UTF_8);
-                response = new CliResponse(
-                        response.baseUri(), result.path("status").asInt(), response.headers(), body);
+                response = asResponse(response, change, result);
             }
         }
         if (changes.hasNext()) {
             throw new CommandFailure(ExitCodes.ERROR, response.baseUri() + " returned too few results for a batch");
         }
         return response;
+    }
+
+    /** Presents one operation's failure as the response to its batch, for the retry policy. */
+    private static CliResponse asResponse(CliResponse batch, Change change, JsonNode result) {
+        String detail =
+                describe(change.next()) + ": " + result.at("/problem/detail").asText();
+        ObjectNode problem = Json.object().put("detail", detail);
+        String type = result.at("/problem/type").asText();
+        if (type.matches(".*/(overloaded|attempt-expired|quorum-timeout|quota-exceeded|bucket-.*)")) {
+            problem.put("type", type);
+        }
+        byte[] body = Json.compact(problem).getBytes(StandardCharsets.UTF_8);
+        return new CliResponse(batch.baseUri(), result.path("status").asInt(), batch.headers(), body);
     }
 
     /** Returns false if the result is a failure that does not concern only this key. */
@@ -230,10 +234,13 @@ final class RestoreWriter implements AutoCloseable {
                 .forEach(member -> get.set(member.getKey().replace("pw", "r"), member.getValue()));
         JsonNode current = new RetryPolicy()
                 .outlastingOverload()
-                .send((number, headers) -> sender.send(
-                                ownerOf.applyAsInt(LiveCluster.keyOf(get)) + number,
-                                Json.array().add(get))
-                        .batch())
+                .send((number, headers) -> {
+                    int turn = ownerOf.applyAsInt(LiveCluster.keyOf(get)) + number;
+                    BatchNodes.Response read = sender.send(turn, Json.array().add(get));
+                    CliResponse result =
+                            asResponse(read.batch(), change, read.results().path(0));
+                    return result.isRetryable() ? result : read.batch();
+                })
                 .orFail()
                 .storedJson()
                 .at("/results/0");

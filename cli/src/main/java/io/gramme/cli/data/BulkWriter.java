@@ -35,7 +35,7 @@ public final class BulkWriter<T> implements AutoCloseable {
         /** Settles one change, with retries that outlast a restart or an overload. */
         void writeAlone(int turn, T change);
 
-        /** The number of operations that a change still needs. An attempt that lowers it has made progress. */
+        /** The number of operations that a change still needs. */
         default int operationsLeft(T change) {
             return 1;
         }
@@ -106,14 +106,14 @@ public final class BulkWriter<T> implements AutoCloseable {
 
     /**
      * After a failure, one change goes ahead alone. Once it has succeeded, the others are sent as a batch again, until
-     * several batches in succession have made no progress.
+     * several batches in succession have had most of their operations fail.
      */
     private void write(int owner, List<T> changes) {
         List<T> pending = changes;
         for (int turn = owner, failures = 0; failures < MAX_FAILED_BATCHES && !pending.isEmpty(); turn++) {
-            int operationsBefore = operationsLeft(pending);
+            int goal = operationsLeft(pending) - (pending.size() + 1) / 2;
             pending = batches.attempt(turn, pending);
-            failures = operationsLeft(pending) < operationsBefore ? 0 : failures + 1;
+            failures = operationsLeft(pending) <= goal ? 0 : failures + 1;
             if (!pending.isEmpty()) {
                 batches.writeAlone(turn + 1, pending.remove(0));
             }

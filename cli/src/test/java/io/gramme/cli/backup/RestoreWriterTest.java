@@ -92,6 +92,9 @@ class RestoreWriterTest {
         assertThat(sent.get(3).path("text").asText()).isEqualTo("second");
 
         sent.clear();
+        assertThat(write("first", LOST, 412, 504, 200, 204)).isEmpty();
+        assertThat(sent).extracting(operation -> operation.path("op").asText()).endsWith("get", "get", "put");
+        sent.clear();
         assertThat(write("another", LOST, 412, 200, 204)).containsExactly("b/k");
     }
 
