@@ -62,7 +62,9 @@ public final class BlockingLoad {
         for (; System.nanoTime() - endNanos < 0; calls++) {
             String key = "key" + random.nextInt(keys);
             if (random.nextInt(100) < readPercent) {
-                bucket.get(key).orElseThrow();
+                if (bucket.get(key).isEmpty()) {
+                    throw new IllegalStateException(key + " was not found");
+                }
             } else {
                 bucket.put(key, value, Context.none());
             }
