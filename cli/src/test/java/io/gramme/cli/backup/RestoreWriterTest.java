@@ -162,6 +162,23 @@ class RestoreWriterTest {
     }
 
     @Test
+    void writesKeysAloneIfMostOfEachBatchIsRefused() throws IOException {
+        List<Integer> sizes = new ArrayList<>();
+        RestoreWriter.Sender node = (turn, operations) -> {
+            sizes.add(operations.size());
+            List<String> results = new ArrayList<>(Collections.nCopies(operations.size(), "{'status':503}"));
+            results.set(0, "{'status':204}");
+            return BatchNodes.Response.of(new CliResponse(
+                    URI.create("http://127.0.0.1"), 200, Map.of(), json("{'results':" + results + "}")));
+        };
+
+        assertThat(write(node, "[{'op':'put','bucket':'b','key':'k','text':'a'}]", 20))
+                .isEmpty();
+
+        assertThat(sizes).filteredOn(size -> size > 1).containsExactly(20, 18, 16, 14);
+    }
+
+    @Test
     void stopsWithoutPermission() {
         assertThatThrownBy(() -> write("", 403)).hasMessageContaining("the restore is incomplete: b/k");
     }
