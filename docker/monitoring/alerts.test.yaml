@@ -411,6 +411,15 @@ tests:
           - {labels: 'ALERTS{alertname="GrammeCopiesMissing", alertstate="firing", job="shop", severity="critical"}', value: 1}
       - {expr: 'ALERTS{alertstate="firing"}', eval_time: 16m, exp_samples: []}
 
+  - name: a cluster that has never had a spare loses no protection when a node restarts
+    interval: 1m
+    input_series:
+      - {series: 'gramme_single_failure_risk{job="shop", instance="n1", risk="spare"}', values: "1x8 0x2 1x60"}
+      - {series: 'gramme_single_failure_risk{job="shop", instance="n2", risk="spare"}', values: "1x8 _x2 0x3 1x56"}
+      - {series: 'gramme_ring_partitions{job="shop", instance="n1", state="degraded"}', values: "0x8 256x2 0x60"}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertname="GrammeRedundancyLost"}', eval_time: 60m, exp_samples: []}
+
   - name: one cluster's spare crashes, and another cluster has never had one
     interval: 1m
     input_series:

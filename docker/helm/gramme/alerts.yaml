@@ -119,10 +119,14 @@ groups:
           summary: "{{ or $labels.member $labels.job }} needs attention: {{ $labels.reason }}"
           runbook: docs/how-to/runbook.md#grammewarning
       # A risk that a cluster has always had is its operator's choice. Other alerts cover unavailable owners.
+      # While an owner is unavailable, graver risks hide the others, so a zero from that time proves no protection.
       - alert: GrammeRedundancyLost
         expr: |
           max by (job, namespace, risk) (gramme_single_failure_risk) > 0
-            and min by (job, namespace, risk) (min_over_time(gramme_single_failure_risk[1d])) == 0
+            and min_over_time((
+              max by (job, namespace, risk) (gramme_single_failure_risk)
+                unless on (job, namespace) gramme_ring_partitions{state=~"degraded|without_quorum"} > 0
+            )[1d:5m]) == 0
             unless on (job, namespace) gramme_ring_partitions{state=~"degraded|without_quorum"} > 0
         for: 30m
         labels: {severity: warning}
