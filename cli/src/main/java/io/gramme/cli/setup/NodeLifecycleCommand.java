@@ -81,7 +81,7 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
                         () -> new CommandFailure(
                                 ExitCodes.NOT_FOUND,
                                 "there is no node in " + directory,
-                                "create a cluster with gramme init, join one with gramme join CODE, or use gramme local for testing"));
+                                "if you set the node up with --dir, pass the same --dir; otherwise create a cluster with gramme init, join one with gramme join CODE, or use gramme local for testing"));
         requireLocalTarget(node);
         if (action == Action.RESTART) {
             restart(node);

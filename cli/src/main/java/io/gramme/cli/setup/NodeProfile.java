@@ -20,10 +20,14 @@ final class NodeProfile {
         Profiles profiles = Profiles.open();
         String name = profileName(node);
         String previous = profiles.current();
+        String previousToken = profiles.setting(name, "token-file");
         profiles.delete(name);
         writeSettings(profiles, node);
         profiles.use(name);
         profiles.save();
+        if (previousToken != null && !previousToken.equals(profiles.setting(name, "token-file"))) {
+            cli.console().warn("replaced the profile " + name + ", which used the token in " + previousToken);
+        }
         if (previous != null && !previous.equals(name)) {
             cli.console()
                     .warn("the profile " + name + " is now active; to switch back: gramme profile use " + previous);

@@ -441,6 +441,15 @@ class InitIT {
     }
 
     @Test
+    void warnsIfItReplacesTheProfileOfANodeInAnotherDirectory() throws IOException {
+        init();
+        String other = dir.resolve("other").toString();
+        Result second =
+                runOn(1, "init", "127.0.0.1", "--name", "shop", "--base-port", PORT, "--dir", other, "--no-start");
+        assertThat(second.err()).contains("replaced the profile shop", "machine1/node/admin.token");
+    }
+
+    @Test
     void aNewNodeReplacesAnOldProfileOfTheSameNameCompletely() throws IOException {
         runOn(1, "profile", "set", "shop", "admin=127.0.0.9:7071");
         init();
