@@ -72,6 +72,19 @@
     - {release: switch}
     - {call: put, key: k, value: v}
 
+# Each cluster has its own certificate authority, so the new one cannot even respond with `wrong-cluster`.
+- name: proxy-is-switched-to-another-authority
+  rule: 16
+  tls: trusted
+  balancer: true
+  steps:
+    - {call: get, key: k, times: 10}
+    - {certificate: self-signed}
+    - {call: put, key: k, value: v, times: 3, error: {type: transport}}
+    - {http: "GET /v1/kv/<id>/k?r=3", expect: {status: 404}}
+    - {certificate: trusted}
+    - {call: put, key: k, value: v}
+
 - name: unreachable-proxy
   rule: 16
   needs: discovery

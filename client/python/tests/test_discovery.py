@@ -222,6 +222,35 @@ def test_nothing_leaves_the_machine_in_plain_text_around_a_tunnel(start, monkeyp
     with endpoint.client() as db:
         db.bucket("b").get("k")
         assert knows(db, other) == knows_others
+        assert not db._core.directory.permitted
+
+
+@both_modes
+@pytest.mark.parametrize("is_proxy", [False, True])
+def test_calls_with_one_attempt_leave_a_failed_endpoint(start, kind, is_proxy):
+    endpoint, member = start(), start()
+    if is_proxy:
+        endpoint.ring.remove(endpoint)
+
+    def scenario(db, get):
+        until(lambda: get() and knows(db, member))
+        endpoint.is_down = True
+        until(lambda: succeeds(get))
+
+    run(kind, endpoint.address, scenario, max_attempts=1)
+
+
+def test_calls_that_time_out_leave_a_hung_endpoint(start):
+    seed, member = start(), start()
+    has_ended = threading.Event()
+    with seed.client() as db:
+        bucket = db.bucket("b")
+        until(lambda: bucket.get("k") and knows(db, member))
+        seed.respond = lambda _: has_ended.wait(45) and None
+        try:
+            until(lambda: succeeds(lambda: bucket.get("k", timeout=0.2)))
+        finally:
+            has_ended.set()
 
 
 @both_modes

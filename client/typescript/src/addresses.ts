@@ -23,11 +23,15 @@ export class Addresses {
     }
   }
 
-  /** A node that listens on all interfaces is also at the loopback address of its machine. */
   areSame(endpoint: URL, member: URL): boolean {
-    const local = isLoopback(endpoint) && !isLoopback(member) ? this.#transport.ownAddresses?.() : undefined;
-    const own = [...this.of(endpoint), ...(local ?? []).map(inUrl)];
-    return this.of(member).some((address) => own.includes(address));
+    return endpoint.port === member.port && this.of(member).some((address) => this.of(endpoint).includes(address));
+  }
+
+  /** Such an endpoint is either that member, if it listens on all interfaces, or a proxy on its machine. */
+  isBeside(endpoint: URL, member: URL): boolean {
+    const isCandidate = endpoint.port === member.port && isLoopback(endpoint) && !isLoopback(member);
+    const own = isCandidate ? this.#transport.ownAddresses?.().map(inUrl) : undefined;
+    return this.of(member).some((address) => own?.includes(address));
   }
 }
 

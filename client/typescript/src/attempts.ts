@@ -122,14 +122,14 @@ export class Attempts {
   send(call: Call): Promise<Reply> {
     const cluster = this.#cluster;
     cluster.checkActive(this.#signal);
-    const time = now();
-    const proxies = this.#hasStarted ? [] : cluster.endpoints.bypassedProxies(time, Boolean(call.waitMs));
+    const probes = this.#hasStarted
+      ? undefined
+      : cluster.discovery?.prepare(Boolean(call.waitMs), () => this.#nextStep());
     this.#hasStarted = true;
-    if (proxies.length > 0) {
-      // A proxy may have been switched since it failed.
-      const checks = proxies.map(async (proxy) => cluster.discovery?.check(proxy, this.#nextStep()));
-      return Promise.all(checks).then(() => this.send(call));
+    if (probes) {
+      return probes.then(() => this.send(call));
     }
+    const time = now();
     cluster.probeStalledEndpoints(time);
     const endpoint = cluster.endpoints.choose(this.#tried, time);
     this.#tried.push(endpoint);

@@ -1,11 +1,13 @@
 import {Addresses, isLoopback} from "./addresses.js";
 import {decodeUtf8} from "./bytes.js";
 import {Endpoint, type Endpoints} from "./endpoints.js";
+import {isObject} from "./json.js";
 import type {RawResponse, Transport} from "./transport.js";
 import {now, sleep} from "./waiting.js";
 
 const MIN_INTERVAL_MS = 1000;
 const MAX_INTERVAL_MS = 30_000;
+const TLS_REJECTION = /CERT|LEAF_SIGNATURE|^ERR_SSL_|^EPROTO$/;
 
 /** The call that waits for a probe. A probe without one runs in the background. */
 export interface Waiter {
@@ -38,6 +40,8 @@ export class Discovery {
   readonly #addresses: Addresses;
   /** The zone of each member, by its name as an endpoint. */
   #members = new Map<string, string>();
+  /** Whether a ring has listed an endpoint or this machine, which shows that the client needs no tunnel. */
+  #isAmongMembers = false;
   #epoch: string | undefined;
   // Times instead of flags, because some runtimes drop the work that outlives a call.
   #fetchedAt = -Infinity;
@@ -62,6 +66,19 @@ export class Discovery {
       this.#fetchedAt = now();
       this.#fetchRing(source).catch(ignore);
     }
+  }
+
+  /** Precedes a call, which must not go around a proxy that has been switched. Returns its probes, if it needs any. */
+  prepare(isLongPoll: boolean, nextStep: () => Waiter): Promise<unknown> | undefined {
+    const {endpoints} = this.#client;
+    const proxies = endpoints.bypassedProxies(now(), isLongPoll);
+    // The last call may have had no time or no attempt left for this search.
+    const search = () => {
+      const {all} = endpoints;
+      return all.every(({isFailing}) => isFailing) ? this.findAlternative(all, nextStep) : undefined;
+    };
+    const checks = proxies.map((proxy) => this.check(proxy, nextStep()));
+    return checks.length > 0 ? Promise.all(checks).then(search) : search();
   }
 
   /** Confirms a reserve, if a call has no other endpoint left. Each step gets the time that `nextStep` allows. */
@@ -95,13 +112,17 @@ export class Discovery {
   async check(proxy: Endpoint, waiter?: Waiter): Promise<void> {
     const client = this.#client;
     const startedAt = now();
-    const response = await client.askRing(proxy, "OPTIONS", {...this.identity}, waiter).catch(ignore);
+    const probe = client.askRing(proxy, "OPTIONS", {...this.identity}, waiter);
+    const [response, isRejected] = await Promise.all([probe.catch(ignore), probe.then(() => false, isTlsRejection)]);
     const elapsedMs = now() - startedAt;
     const hasHung = elapsedMs >= Math.min(client.attemptTimeoutMs / 2, client.timeoutMs / 8);
     if (response?.status === 421) {
       proxy.state = "foreign";
     } else if (response) {
       proxy.state = proxy.state === "referring" && response.headers["gramme-cluster"] ? "referring" : "responds";
+    } else if (isRejected) {
+      // Another cluster has another certificate authority, so it fails before it can report its id.
+      proxy.state = "responds";
     } else if (waiter && !hasHung && elapsedMs >= 0.9 * (waiter.deadline - startedAt) - 1) {
       void this.check(proxy);
     } else if (proxy.state !== "foreign" && !waiter?.signal?.aborted) {
@@ -167,7 +188,7 @@ export class Discovery {
     for (const endpoint of endpoints.configured) {
       const {name, url, basePath} = endpoint;
       const addresses = this.#addresses.of(url);
-      const isAlias = (other: URL) => other.port === url.port && !basePath && this.#addresses.areSame(url, other);
+      const isAlias = (other: URL) => !basePath && this.#addresses.areSame(url, other);
       const member = this.#members.has(name) ? name : members.find(isAlias)?.origin;
       if (addresses.length === 1 || member === name) {
         aliases.push(name, member);
@@ -176,6 +197,7 @@ export class Discovery {
       for (const address of addresses.length > 1 ? addresses : []) {
         hosts.set(new URL(`${url.protocol}//${address}:${url.port}`).origin + basePath, url.host);
       }
+      this.#isAmongMembers ||= member !== undefined || members.some((other) => this.#addresses.isBeside(url, other));
       endpoint.listedAt = member ? addresses : endpoint.listedAt;
       const hasLeft = !member && addresses.some((address) => endpoint.listedAt.includes(address));
       if (hasLeft && endpoint.isUsable) {
@@ -185,9 +207,7 @@ export class Discovery {
       endpoint.isProxy = !member && !hasLeft;
     }
     // A proxy on this machine may be a tunnel that encrypts, so nothing may leave the machine in plain text.
-    const {configured} = endpoints;
-    const mayBeTunnel =
-      configured.every(({listedAt}) => listedAt.length === 0) && configured.some(({url}) => isLoopback(url));
+    const mayBeTunnel = !this.#isAmongMembers && endpoints.configured.some(({url}) => isLoopback(url));
     const former = new Map(endpoints.reserves.map((reserve) => [reserve.name, reserve]));
     endpoints.reserves = [...hosts]
       .map(([name, host]) => former.get(name) ?? Object.assign(new Endpoint(name, "", host), {isUsable: false}))
@@ -230,6 +250,11 @@ export class Discovery {
 /** An epoch is a term, a dot and a number. One of the first term has only the number. */
 const termOf = (epoch = "") => Number(/^(\d+)\.\d+$/.exec(epoch)?.[1] ?? 1);
 const numberOf = (epoch = "") => Number(epoch.split(".").at(-1));
+
+/** Whether the peer has responded in the TLS handshake, but one side did not accept the other. */
+function isTlsRejection(error: unknown): boolean {
+  return isObject(error) && (TLS_REJECTION.test(String(error.code)) || isTlsRejection(error.cause));
+}
 
 /** Calls do not depend on discovery, and a later one starts it again. */
 function ignore(): undefined {

@@ -163,7 +163,10 @@ for (const isOwnNode of [false, true]) {
     t.mock.method(dns.promises, "lookup", async (name) => [addressOf(name)]);
     t.mock.method(dns, "lookup", (name, _options, callback) => callback(null, [addressOf(name)]));
     t.mock.method(os, "networkInterfaces", () => ({eth0: isOwnNode ? [addressOf("first.test")] : []}));
-    const {get, until} = connect(t, endpoint.data);
+    const {get, until} = connect(t, endpoint.data, {zone: "b"});
+    other.zone = "b";
+    let calls = 0;
+    await until((found) => (assert.equal(found, endpoint.data), ++calls === 20));
     endpoint.respond = (headers) => [503, problem("draining", "none", true), headers];
     local.respond = endpoint.respond;
     const server = () => get().catch(() => undefined);
@@ -175,6 +178,17 @@ for (const isOwnNode of [false, true]) {
     }
   });
 }
+
+test("calls with one attempt leave a proxy that has failed", async (t) => {
+  const start = cluster(t);
+  const [balancer, member] = [await start(), await start()];
+  balancer.ring.delete(balancer);
+  const {get, until} = connect(t, balancer.data, {maxAttempts: 1});
+  await until(() => balancer.requests.at(-1)["gramme-cluster"]);
+  balancer.isDown = true;
+  const server = () => get().catch(() => undefined);
+  await until((found) => found === member.data, server);
+});
 
 test("a feed follows the replacement of its only node", async (t) => {
   const start = cluster(t);

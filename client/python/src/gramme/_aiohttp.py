@@ -29,6 +29,7 @@ from ._effects import (
     Source,
     T,
     explain_tls,
+    is_tls_rejection,
 )
 from ._settings import Settings
 from ._urllib3 import BlockingRuntime, resolve
@@ -317,5 +318,6 @@ class AsyncioRuntime:
             return NoResponse(
                 reason + (explain_tls(error.__cause__) if unsent else ""),
                 maybe_sent=not unsent,
+                is_rejected=is_tls_rejection(error),
                 unparsable=isinstance(error, aiohttp.ClientResponseError),
             )

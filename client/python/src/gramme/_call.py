@@ -119,7 +119,7 @@ class Attempts:
     def send(self, call: Call) -> Op[Response]:
         """Makes one attempt. Returns a success or the absence of a key, and raises any other result."""
         if not self._tried:
-            yield from self._core.discovery.check_proxies(self._pool, self._deadline, is_long_poll=call.wait > 0)
+            yield from self._core.discovery.prepare(self._pool, self._deadline, is_long_poll=call.wait > 0)
         if self._observer:
             return (yield from self._observer.attempt(partial(self._send, call), lambda: self.endpoint.url))
         return (yield from self._send(call, {}))

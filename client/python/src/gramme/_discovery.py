@@ -37,6 +37,8 @@ class Discovery:
         """The addresses of each host name."""
         self._listed_at: dict[str, list[str]] = {}
         """The addresses that each configured endpoint had when a ring last listed it."""
+        self._is_beside_member = False
+        """Whether a loopback endpoint is either a member that listens on all interfaces, or a proxy on its machine."""
         self._epoch = ""
         self._fetched = self._resolved = -math.inf
         self._interval = math.inf
@@ -82,14 +84,14 @@ class Discovery:
             if (yield from self._confirm(reserve, pool, deadline)):
                 return
 
-    def check_proxies(self, pool: Pool, deadline: float, is_long_poll: bool) -> Op[None]:
+    def prepare(self, pool: Pool, deadline: float, is_long_poll: bool) -> Op[None]:
         """Precedes a call, which must not go around a proxy that has been switched since it failed."""
-        if self._endpoints.has_unchecked_proxy:
-            # The last call had no time left for this.
-            yield from self.find_alternative((), pool, deadline)
-        else:
-            for proxy in self._endpoints.bypassed_proxies(monotonic(), is_long_poll):
-                yield from self._check(proxy, self._halfway(deadline))
+        for proxy in self._endpoints.bypassed_proxies(monotonic(), is_long_poll):
+            yield from self._check(proxy, self._halfway(deadline))
+        usable = self._endpoints.usable
+        if all(each.rest for each in usable):
+            # The last call may have had no time or no attempt left for this.
+            yield from self.find_alternative([each.url for each in usable], pool, deadline)
 
     def _check(self, proxy: Endpoint, deadline: float) -> Op[None]:
         """Determines whether a proxy is unreachable, or leads to another cluster."""
@@ -97,7 +99,10 @@ class Discovery:
         result = yield from self._ask(proxy, "OPTIONS", Pool.PROBES, deadline)
         elapsed = monotonic() - started
         has_hung = elapsed >= min(settings.attempt_timeout / 2, _HANG_SHARE * settings.timeout)
-        if not isinstance(result, Response):
+        if isinstance(result, NoResponse) and result.is_rejected:
+            # Another cluster has another certificate authority, so it fails before it can report its id.
+            proxy.state = State.RESPONDS
+        elif not isinstance(result, Response):
             was_cut_short = not has_hung and elapsed >= 0.9 * (deadline - started)
             if proxy.state is not State.FOREIGN and not was_cut_short:
                 proxy.state, proxy.is_stalled = State.UNREACHABLE, has_hung
@@ -176,7 +181,8 @@ class Discovery:
                 LOG.warning("the endpoint %s has left the ring; replace it in the configuration", endpoint.url)
             endpoint.is_usable, endpoint.is_proxy = not has_left, not (member or has_left)
         # A proxy on this machine may be a tunnel that encrypts, so nothing may leave the machine in plain text.
-        may_be_tunnel = not self._listed_at and any(_is_loopback(each.url) for each in endpoints.configured)
+        is_among_members = self._listed_at or self._is_beside_member
+        may_be_tunnel = not is_among_members and any(_is_loopback(each.url) for each in endpoints.configured)
         former = endpoints.reserves
         endpoints.reserves = {
             url: former.get(url) or Endpoint(url, host, is_usable=False)
@@ -198,9 +204,10 @@ class Discovery:
                 if (has_moved or _host(member) not in self._addresses) and monotonic() < deadline:
                     yield from self._resolve(member)
                 theirs = self._addresses_of(member)
-                is_here = _is_loopback(endpoint.url) and not _is_loopback(member) and any(map(_is_own, theirs))
-                if is_here or not set(theirs).isdisjoint(self._addresses_of(endpoint.url)):
+                if not set(theirs).isdisjoint(self._addresses_of(endpoint.url)):
                     return member
+                if _is_loopback(endpoint.url) and not _is_loopback(member) and any(map(_is_own, theirs)):
+                    self._is_beside_member = True
         return None
 
     def _resolve(self, url: str) -> Op[bool]:

@@ -44,6 +44,14 @@ class NoResponse:
     maybe_sent: bool
     unparsable: bool = False
     """Whether the HTTP library rejected the response, as it does if there are too many headers."""
+    is_rejected: bool = False
+    """Whether the peer has responded in the TLS handshake, but one side did not accept the other."""
+
+
+def is_tls_rejection(error: BaseException | None) -> bool:
+    if isinstance(error, ssl.SSLError):
+        return not isinstance(error, (ssl.SSLEOFError, ssl.SSLSyscallError, ssl.SSLZeroReturnError))
+    return error is not None and is_tls_rejection(error.__cause__ or error.__context__)
 
 
 def explain_tls(error: BaseException | None) -> str:

@@ -140,10 +140,6 @@ class Endpoints:
     def usable(self) -> list[Endpoint]:
         return [each for each in (*self.configured, *self.permitted) if each.is_usable] or self.configured
 
-    @property
-    def has_unchecked_proxy(self) -> bool:
-        return bool(self.reserves) and any(each.is_proxy and each.state is State.SILENT for each in self.configured)
-
     def is_detour(self, endpoint: Endpoint) -> bool:
         """Whether this is a member that stands in for the proxies."""
         return not endpoint.host and endpoint.url in self.reserves and bool(self._proxies)

@@ -32,6 +32,7 @@ from ._effects import (
     Source,
     T,
     explain_tls,
+    is_tls_rejection,
 )
 from ._settings import Settings
 
@@ -299,6 +300,7 @@ class BlockingRuntime:
             return NoResponse(
                 str(error.__cause__ or error) + (explain_tls(error.__cause__) if unsent else ""),
                 maybe_sent=not unsent,
+                is_rejected=is_tls_rejection(error),
                 # http.client raises its base class only for too many headers.
                 unparsable=any(type(cause) is HTTPException for cause in error.args),
             )

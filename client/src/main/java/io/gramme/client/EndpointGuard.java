@@ -1,5 +1,6 @@
 package io.gramme.client;
 
+import io.gramme.client.tls.TlsFault;
 import io.gramme.client.transport.Authority;
 import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.Wire;
@@ -32,6 +33,9 @@ final class EndpointGuard {
     private final Map<URI, Endpoint> endpoints = new HashMap<>();
     private final Map<String, List<String>> addressesByName = new ConcurrentHashMap<>();
     private volatile List<URI> members = List.of();
+
+    /** Whether a ring has listed an endpoint or this machine, which shows that the client needs no tunnel. */
+    private volatile boolean isAmongMembers;
 
     private enum State {
         RESPONDS,
@@ -109,7 +113,10 @@ final class EndpointGuard {
         return wire.exchange(proxy, identity.probe(), checkTimeout).handle((response, failure) -> {
             if (response == null) {
                 onNoResponse.run();
-                return change(endpoint, before, State.UNREACHABLE);
+                // Another cluster has another certificate authority, so it fails before it can report its id.
+                boolean isRejected =
+                        TlsFault.of(failure).filter(TlsFault::isResponse).isPresent();
+                return change(endpoint, before, isRejected ? State.RESPONDS : State.UNREACHABLE);
             }
             // The probe does not show that the node serves again.
             boolean stillRefers = before == State.REFERS && response.header("gramme-cluster") != null;
@@ -133,7 +140,7 @@ final class EndpointGuard {
         return member.getScheme().equals("https")
                 || isLoopback(member)
                 || endpoints.keySet().stream().noneMatch(EndpointGuard::isLoopback)
-                || endpoints.values().stream().anyMatch(each -> !each.listedAt.isEmpty());
+                || isAmongMembers;
     }
 
     boolean isProxy(URI address) {
@@ -158,7 +165,10 @@ final class EndpointGuard {
         }
         if (response != null) {
             State state = endpoint.state;
-            change(endpoint, state, stateAfter(response, state));
+            if (change(endpoint, state, stateAfter(response, state)) && endpoint.isBypassed()) {
+                // A load balancer chooses a node only once for each client stream.
+                wire.reconnect(address);
+            }
         } else if (isProxy(address)
                 && !members.isEmpty()
                 && (change(endpoint, State.RESPONDS, State.CHECKING)
@@ -229,19 +239,22 @@ final class EndpointGuard {
                 endpoint.isMember = members.stream().anyMatch(member -> areSame(address, member));
                 endpoint.listedAt = endpoint.isMember ? addresses : endpoint.listedAt;
                 endpoint.hasLeft = !endpoint.isMember && !Collections.disjoint(addresses, endpoint.listedAt);
+                isAmongMembers = isAmongMembers || endpoint.isMember || isBesideMember(address);
             });
         }
         onChange.run();
     }
 
-    /** A node that listens on all interfaces is also at the loopback address of its machine. */
     private boolean areSame(URI endpoint, URI member) {
-        List<String> theirs = addressesOf(member);
-        return haveSamePort(endpoint, member)
-                && (!Collections.disjoint(addressesOf(endpoint), theirs)
-                        || (isLoopback(endpoint)
-                                && !isLoopback(member)
-                                && !Collections.disjoint(wire.ownAddresses(), theirs)));
+        return haveSamePort(endpoint, member) && !Collections.disjoint(addressesOf(endpoint), addressesOf(member));
+    }
+
+    /** Such an endpoint is either that member, if it listens on all interfaces, or a proxy on its machine. */
+    private boolean isBesideMember(URI endpoint) {
+        return isLoopback(endpoint)
+                && members.stream()
+                        .filter(member -> haveSamePort(endpoint, member) && !isLoopback(member))
+                        .anyMatch(member -> !Collections.disjoint(wire.ownAddresses(), addressesOf(member)));
     }
 
     private List<String> addressesOf(URI address) {

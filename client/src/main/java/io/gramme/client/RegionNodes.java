@@ -59,7 +59,7 @@ final class RegionNodes {
     /** False if none of them is confirmed. The routes then keep their former nodes, for the feeds that have started. */
     private volatile boolean hasNodes;
 
-    private List<URI> ownEndpoints = List.of();
+    private volatile List<URI> ownEndpoints = List.of();
     private volatile @Nullable Supplier<GrammeException> refusal;
     /** Whether any node may be down or full. If not, the scan for such nodes is skipped. */
     private volatile boolean someUnavailable;
@@ -421,6 +421,10 @@ final class RegionNodes {
             needsRefresh = false;
         }
         fetchRing();
+        if (ownEndpoints.isEmpty()) {
+            // No other request would show that the endpoints have been switched to another cluster.
+            router.queryEndpoints();
+        }
     }
 
     void probeUnavailable() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.client.VirtualWire.ScriptedResult;
 import io.gramme.client.VirtualWire.SentRequest;
+import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -68,9 +69,23 @@ class EndpointGuardTest {
     }
 
     @Test
-    void aNodeOnThisMachineIsNoProxy() {
+    void aLoopbackAddressBesideANodeIsAProxyButNoTunnel() {
         wire.addresses.putAll(Map.of("n1", List.of("10.0.0.1"), VirtualWire.THIS_MACHINE, List.of("10.0.0.1")));
-        assertThat(servers(connect("localhost"))).containsExactly("n2");
+        Bucket<String, String> bucket = connect("localhost");
+        assertThat(servers(bucket)).containsExactly("localhost");
+        faultsByHost.put("localhost", ScriptedResult.refused());
+        assertThat(servers(bucket)).containsExactly("n2");
+    }
+
+    @Test
+    void aProxyWhoseNodeIsCutOffGetsANewClientStream() {
+        Bucket<String, String> bucket = connect("balancer");
+        faultsByHost.put("balancer", ScriptedCluster.problem(503, "overloaded"));
+        get(bucket);
+        assertThat(wire.reconnected).isEmpty();
+        faultsByHost.put("balancer", ScriptedCluster.problem(503, "not-enough-replicas"));
+        get(bucket);
+        assertThat(wire.reconnected).extracting(URI::getHost).containsOnly("balancer");
     }
 
     @Test

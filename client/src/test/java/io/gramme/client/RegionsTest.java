@@ -33,6 +33,16 @@ class RegionsTest {
         assertThat(cluster.regionsOfRequests()).containsExactly("eu");
     }
 
+    @Test
+    void aRegionWithoutAnEndpointIsLeftWhenTheEndpointsLeadToAnotherCluster() {
+        RegionCluster cluster = new RegionCluster("us-balancer", builder -> builder.region("eu"));
+        assertThat(cluster.readFor(ofSeconds(2))).isEqualTo("eu");
+
+        cluster.us.fault = sent -> RegionCluster.problem(421, "wrong-cluster");
+
+        assertThat(cluster.readFor(ofSeconds(35))).isEqualTo("wrong-cluster");
+    }
+
     /** The driver of csharp-driver#88 took the region of whichever endpoint responded first. */
     @ParameterizedTest
     @ValueSource(strings = {"eu1,us1", "eu-balancer,us-balancer"})

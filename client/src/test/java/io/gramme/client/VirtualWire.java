@@ -64,6 +64,7 @@ final class VirtualWire implements Wire {
 
     final Map<String, List<String>> addresses = new HashMap<>();
     final List<SentRequest> sent = new ArrayList<>();
+    final List<URI> reconnected = new ArrayList<>();
     private final PriorityQueue<Timer> timers =
             new PriorityQueue<>(Comparator.comparingLong(Timer::at).thenComparingLong(Timer::sequence));
     private final SplittableRandom random = new SplittableRandom(7);
@@ -151,6 +152,11 @@ final class VirtualWire implements Wire {
     @Override
     public List<String> ownAddresses() {
         return addresses.getOrDefault(THIS_MACHINE, List.of());
+    }
+
+    @Override
+    public void reconnect(URI node) {
+        reconnected.add(node);
     }
 
     @Override

@@ -5,8 +5,8 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Recognizes an endpoint among a ring's addresses, although one of the two may be a name. Lookups block. */
 final class AddressIdentity {
@@ -14,15 +14,19 @@ final class AddressIdentity {
 
     static boolean isAmong(List<URI> members, URI endpoint) {
         return members.contains(endpoint)
-                || members.stream()
-                        .anyMatch(member -> member.getPort() == endpoint.getPort() && areSame(endpoint, member));
+                || addressesAtPort(members, endpoint)
+                        .anyMatch(address -> resolve(endpoint).contains(address));
     }
 
-    /** A node that listens on all interfaces is also at the loopback address of its machine. */
-    private static boolean areSame(URI endpoint, URI member) {
-        List<InetAddress> theirs = resolve(member);
-        return !Collections.disjoint(theirs, resolve(endpoint))
-                || (isLoopback(endpoint) && theirs.stream().anyMatch(AddressIdentity::isOfThisMachine));
+    /** Such an endpoint is either that member, if it listens on all interfaces, or a proxy on its machine. */
+    static boolean isBesideMember(List<URI> members, URI endpoint) {
+        return isLoopback(endpoint) && addressesAtPort(members, endpoint).anyMatch(AddressIdentity::isOfThisMachine);
+    }
+
+    private static Stream<InetAddress> addressesAtPort(List<URI> members, URI endpoint) {
+        return members.stream()
+                .filter(member -> member.getPort() == endpoint.getPort())
+                .flatMap(member -> resolve(member).stream());
     }
 
     static boolean isLoopback(URI address) {

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -72,13 +71,15 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
         if (node != null || cli.target().admin() != null) {
             return of(cli, node);
         }
+        // This fails if a profile's endpoints have passed to another cluster.
+        int endpointCount = cli.baseUris().size();
         try {
             List<URI> first = cli.target().baseUris().subList(0, 1);
             NodeHttp http = cli.http();
             http.guard().configure(first, null);
             return through(first, http, null);
         } catch (NodeHttp.NoNodeReachable e) {
-            if (cli.baseUris().size() == 1) {
+            if (endpointCount == 1) {
                 throw e;
             }
             throw new CommandFailure(
@@ -90,24 +91,21 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
         CliResponse ring = http.send(baseUris, CliRequest.get("/v1/ring")).orFail();
         List<Member> members = Json.list(ring.json().path("members"), Member::of);
         Member responder = responder(members, ring);
-        List<URI> addresses = Stream.concat(
-                        Stream.of(responder), members.stream().filter(Member::isAlive))
-                .map(member -> http.advertised(member.adminAddress(), ring.baseUri()))
-                .distinct()
-                .toList();
+        List<URI> addresses = isAdminPort(ring.baseUri(), responder, http)
+                ? List.of(ring.baseUri())
+                : Stream.concat(Stream.of(responder), members.stream().filter(Member::isAlive))
+                        .map(member -> http.advertised(member.adminAddress(), ring.baseUri()))
+                        .distinct()
+                        .toList();
         Member known = node == null ? responder : find(members, node);
-        Function<AdminClient, AdminClient> connect = first ->
-                first.connectTo(known == null ? first.connectTo(responder).findMember(String.valueOf(node)) : known);
-        try {
-            return connect.apply(new AdminClient(http, addresses.get(0), addresses));
-        } catch (AdminUnreachable unreachable) {
-            // The endpoint may be a forwarded admin port, which also serves the ring.
-            AdminClient forwarded = new AdminClient(http, ring.baseUri(), List.of(ring.baseUri()));
-            if (!forwarded.get("/version").isSuccess()) {
-                throw unreachable;
-            }
-            return connect.apply(forwarded);
-        }
+        AdminClient first = new AdminClient(http, addresses.get(0), addresses);
+        return first.connectTo(known == null ? first.connectTo(responder).findMember(String.valueOf(node)) : known);
+    }
+
+    /** An admin port also serves the ring. One that the user has forwarded must not be bypassed. */
+    private static boolean isAdminPort(URI endpoint, Member responder, NodeHttp http) {
+        return !responder.dataAddress().equals(endpoint.getAuthority())
+                && http.send(endpoint, CliRequest.get("/version")).isSuccess();
     }
 
     /** Fetches the ring from the data endpoints, or from {@code --admin} if only that option names the cluster. */

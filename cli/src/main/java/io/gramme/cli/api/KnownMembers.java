@@ -119,7 +119,9 @@ public final class KnownMembers {
             }
         }
         boolean isDirect = !previous.members.isEmpty()
-                || configured.stream().anyMatch(endpoint -> AddressIdentity.isAmong(all, endpoint));
+                || configured.stream()
+                        .anyMatch(endpoint -> AddressIdentity.isAmong(all, endpoint)
+                                || AddressIdentity.isBesideMember(all, endpoint));
         List<URI> departed = configured.stream()
                 .filter(endpoint ->
                         AddressIdentity.isAmong(previous.members, endpoint) || previous.departed.contains(endpoint))

@@ -3,6 +3,7 @@ package io.gramme.cli.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.command.ExitCodes;
+import io.gramme.client.tls.TlsFault;
 import java.io.IOException;
 import java.io.Serial;
 import java.net.ConnectException;
@@ -11,6 +12,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -188,9 +190,17 @@ final class MemberGuard {
         return probe.status() == NodeHttp.WRONG_CLUSTER || (epoch != null && termOf(epoch) < ownTerm);
     }
 
+    /** A recovery begins a new term at the endpoints too, so a term that they lack is that of a restored copy. */
+    private boolean isAheadOfEndpoints(CliResponse probe, NodeHttp http) {
+        long stated = termOf(Objects.requireNonNullElse(probe.header(EPOCH_HEADER), ""));
+        return stated > term.get()
+                && endpoints.stream()
+                        .anyMatch(endpoint -> http.probe(endpoint, cluster, stated) == NodeHttp.Affiliation.STRANGER);
+    }
+
     private void check(URI address, boolean isTarget, NodeHttp http) throws IOException {
         CliResponse probe = http.anonymous().sendUnguarded(address, PROBE, isTarget);
-        if (isStranger(probe, term.get())) {
+        if (isStranger(probe, term.get()) || isAheadOfEndpoints(probe, http)) {
             throw new Refusal("belongs to another cluster");
         }
         if (isTarget) {
@@ -214,7 +224,8 @@ final class MemberGuard {
         return isEncrypted(member)
                 || AddressIdentity.isLoopback(member)
                 || endpoints.stream().noneMatch(AddressIdentity::isLoopback)
-                || !memberEndpoints().isEmpty();
+                || !memberEndpoints().isEmpty()
+                || endpoints.stream().anyMatch(endpoint -> AddressIdentity.isBesideMember(members, endpoint));
     }
 
     private static boolean isEncrypted(URI address) {
@@ -238,6 +249,10 @@ final class MemberGuard {
             http.anonymous().sendUnguarded(proxy, PROBE, false);
             return faultOf(proxy) == Fault.CANNOT_SERVE;
         } catch (IOException e) {
+            // Another cluster has another certificate authority, so it fails before it can report its id.
+            if (TlsFault.of(e).filter(TlsFault::isResponse).isPresent()) {
+                return false;
+            }
             onFailure(proxy, e instanceof SocketTimeoutException ? Fault.HUNG : Fault.UNREACHABLE);
             return true;
         }

@@ -4,6 +4,7 @@ import io.gramme.cli.command.CliDirectory;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.client.GrammeClient;
+import io.gramme.client.tls.TlsFault;
 import java.io.IOException;
 import java.io.Serial;
 import java.net.ConnectException;
@@ -297,10 +298,13 @@ public final class NodeHttp {
 
     /** Asks whether the node at an address belongs to the given cluster. The request carries no token. */
     Affiliation probe(URI baseUri, String cluster, long term) {
-        CliResponse response = anonymous()
-                .sendProbe(baseUri, MemberGuard.PROBE.withHeaders(Map.of(MemberGuard.CLUSTER_HEADER, cluster)));
-        if (response == null) {
-            return Affiliation.UNREACHABLE;
+        CliResponse response;
+        try {
+            CliRequest probe = MemberGuard.PROBE.withHeaders(Map.of(MemberGuard.CLUSTER_HEADER, cluster));
+            response = anonymous().sendUnguarded(baseUri, probe, false);
+        } catch (IOException e) {
+            boolean hasOtherAuthority = TlsFault.of(e).orElse(TlsFault.OTHER) == TlsFault.UNKNOWN_AUTHORITY;
+            return hasOtherAuthority ? Affiliation.STRANGER : Affiliation.UNREACHABLE;
         }
         if (MemberGuard.isStranger(response, term)) {
             return Affiliation.STRANGER;

@@ -156,6 +156,7 @@ class KnownMembersIT {
 
         assertThat(result.code()).isEqualTo(ExitCodes.UNAVAILABLE);
         assertThat(result.err()).contains("wrong-cluster");
+        assertThat(run("node", "drain").err()).contains("wrong-cluster");
         Files.delete(Path.of(result.err().replaceFirst("(?s).*delete (.*?);.*", "$1")));
         assertThat(read()).isEqualTo("new");
     }
@@ -208,7 +209,7 @@ class KnownMembersIT {
         second.requests.clear();
 
         assertThat(run("node", "drain").code()).isEqualTo(ExitCodes.UNAVAILABLE);
-        assertThat(second.requests).isEmpty();
+        assertThat(second.requests).allMatch(request -> request.line().endsWith(" /v1/ring"));
     }
 
     @Test

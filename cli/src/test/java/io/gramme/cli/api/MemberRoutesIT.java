@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where an import writes. With {@code --outstanding=1} it sends single requests, and otherwise batches. */
@@ -124,6 +125,17 @@ class MemberRoutesIT {
         assertThat(advertised.requests)
                 .isNotEmpty()
                 .noneMatch(request -> request.headers().containsKey("Authorization"));
+    }
+
+    /** Only a recovery gives the cluster itself a new term, and then its endpoints have that term too. */
+    @ParameterizedTest
+    @CsvSource({"2.1,false", "3.1,true"})
+    void usesAMemberInANewerTermOnlyIfTheEndpointHasReachedIt(String epoch, boolean isUsed) throws IOException {
+        listMembers(advertised, endpoint);
+        advertised.on(PROBE, 204, Map.of("Gramme-Cluster", "ours", "Gramme-Ring-Epoch", "3.1"), "");
+        endpoint.on(PROBE, 204, Map.of("Gramme-Cluster", "ours", "Gramme-Ring-Epoch", epoch), "");
+        importOneRecord(64);
+        assertThat(writes(advertised)).hasSize(isUsed ? 1 : 0);
     }
 
     @Test

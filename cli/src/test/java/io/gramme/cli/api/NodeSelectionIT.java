@@ -166,9 +166,13 @@ class NodeSelectionIT {
     }
 
     @Test
-    void usesAnEndpointThatIsAForwardedAdminPort() {
-        stubCluster(ClosedPort.ADDRESS, ClosedPort.ADDRESS);
+    void staysBehindAnEndpointThatIsAForwardedAdminPort() {
+        stubCluster(n2.address(), n2.address());
+        String ring = "{'members':[{'name':'n2','id':'c2','state':'alive','data':'%1$s','admin':'%1$s'}]}";
+        n1.on("GET /v1/ring", 200, Map.of(), ring.formatted(n2.address()).replace('\'', '"'));
         assertThat(run("node", "drain", "n2").code()).isZero();
+        assertThat(postRequests(n1)).containsExactly("POST /v1/admin/drain for " + N2_ID);
+        assertThat(n2.requests).isEmpty();
     }
 
     @Test

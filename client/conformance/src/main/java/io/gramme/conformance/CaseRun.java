@@ -21,7 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.net.ServerSocketFactory;
+import javax.net.ssl.SSLSocketFactory;
 
 /**
  * Executes the steps of one case. An {@link AssertionError} means that the client failed the case, and any other
@@ -37,6 +37,7 @@ final class CaseRun {
     private final Driver driver;
     private final FaultProxy proxy;
     private final Path tokenFile;
+    private final Certificates certificates;
     /** The limit of every wait. It exceeds the client's timeout, so that a call that hangs reports its own error. */
     private final Duration patience;
 
@@ -47,7 +48,8 @@ final class CaseRun {
     private final Map<String, ObjectNode> feeds = new HashMap<>();
     private long lastFaultNanos;
 
-    private CaseRun(Case testCase, Driver driver, FaultProxy proxy, Path tokenFile) {
+    private CaseRun(Case testCase, Driver driver, FaultProxy proxy, Path tokenFile, Certificates certificates) {
+        this.certificates = certificates;
         this.tokenFile = tokenFile;
         this.testCase = testCase;
         this.driver = driver;
@@ -61,14 +63,14 @@ final class CaseRun {
     static void run(Case testCase, Driver driver, Nodes nodes, Certificates certificates)
             throws IOException, InterruptedException {
         JsonNode definition = testCase.definition();
-        ServerSocketFactory listeners = definition.has("tls")
-                ? certificates.listeners(definition.path("tls").asText())
-                : ServerSocketFactory.getDefault();
+        SSLSocketFactory tls = definition.has("tls")
+                ? certificates.sockets(definition.path("tls").asText())
+                : null;
         Path tokenFile = Files.writeString(Files.createTempFile("conformance", ".token"), Nodes.TOKEN);
         try (FaultProxy proxy =
-                new FaultProxy(nodes, listeners, definition.path("refusing").asInt())) {
-            CaseRun run = new CaseRun(testCase, driver, proxy, tokenFile);
-            run.open(certificates);
+                new FaultProxy(nodes, tls, definition.path("refusing").asInt())) {
+            CaseRun run = new CaseRun(testCase, driver, proxy, tokenFile, certificates);
+            run.open();
             try {
                 run.runSteps();
             } finally {
@@ -79,7 +81,7 @@ final class CaseRun {
         }
     }
 
-    private void open(Certificates certificates) throws InterruptedException {
+    private void open() throws InterruptedException {
         ObjectNode settings = Messages.object()
                 .put("client", id)
                 .put("timeoutMillis", CLIENT_TIMEOUT_MILLIS)
@@ -162,6 +164,7 @@ final class CaseRun {
             }
             case "requests" -> checkRequests(subject, step);
             case "tokenFile" -> Files.writeString(tokenFile, subject);
+            case "certificate" -> proxy.switchBalancer(certificates.sockets(subject));
             case "sleepMillis" -> Thread.sleep(step.path(kind).asLong());
             case "notBeforeMillis" -> {
                 long elapsedMillis = (System.nanoTime() - lastFaultNanos) / 1_000_000;

@@ -12,9 +12,9 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
-import javax.net.ServerSocketFactory;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 
 /** The proxy's certificates, which all have the key {@code proxy.key}. */
 record Certificates(Path directory) {
@@ -22,8 +22,8 @@ record Certificates(Path directory) {
         return directory.resolve("ca.crt");
     }
 
-    /** Returns a factory of listeners that present {@code NAME.crt}. */
-    ServerSocketFactory listeners(String name) throws IOException {
+    /** Returns a factory of sockets that present {@code NAME.crt}. */
+    SSLSocketFactory sockets(String name) throws IOException {
         try (InputStream pem = Files.newInputStream(directory.resolve(name + ".crt"))) {
             Certificate[] chain = {CertificateFactory.getInstance("X.509").generateCertificate(pem)};
             String base64 = Files.readString(directory.resolve("proxy.key")).replaceAll("-----.*-----", "");
@@ -38,7 +38,7 @@ record Certificates(Path directory) {
             keys.init(store, noPassword);
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keys.getKeyManagers(), null, null);
-            return context.getServerSocketFactory();
+            return context.getSocketFactory();
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot load the certificate " + name, e);
         }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import javax.net.ServerSocketFactory;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,11 +31,16 @@ final class FaultProxy implements AutoCloseable {
     private final List<String> authorities = new ArrayList<>();
     private final List<Closeable> resources = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<Socket> balancerConnections = new ArrayList<>();
+    private final @Nullable SSLSocketFactory tls;
+    private @Nullable SSLSocketFactory balancerTls;
     private boolean closed;
 
     /** @param refusing the number of ports, from the first, that refuse connections */
-    FaultProxy(Nodes nodes, ServerSocketFactory sockets, int refusing) throws IOException {
+    FaultProxy(Nodes nodes, @Nullable SSLSocketFactory tls, int refusing) throws IOException {
         this.nodes = nodes;
+        this.tls = tls;
+        this.balancerTls = tls;
         InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
         for (int i = 0; i <= nodes.addresses().size(); i++) {
             int node = i;
@@ -45,7 +50,7 @@ final class FaultProxy implements AutoCloseable {
                 placeholder.bind(new InetSocketAddress(loopback, 0));
                 authorities.add("127.0.0.1:" + placeholder.getLocalPort());
             } else {
-                ServerSocket listener = closeLater(sockets.createServerSocket(0, BACKLOG, loopback));
+                ServerSocket listener = closeLater(new ServerSocket(0, BACKLOG, loopback));
                 authorities.add("127.0.0.1:" + listener.getLocalPort());
                 threads.execute(() -> accept(node, listener));
             }
@@ -66,7 +71,12 @@ final class FaultProxy implements AutoCloseable {
                 Socket socket = listener.accept();
                 synchronized (this) {
                     closeLater(socket);
-                    threads.execute(() -> serve(node, socket));
+                    boolean isBalancer = node == nodes.addresses().size();
+                    if (isBalancer) {
+                        balancerConnections.add(socket);
+                    }
+                    SSLSocketFactory encryption = isBalancer ? balancerTls : tls;
+                    threads.execute(() -> serve(node, socket, encryption));
                 }
             }
         } catch (IOException e) {
@@ -74,8 +84,16 @@ final class FaultProxy implements AutoCloseable {
         }
     }
 
-    private void serve(int node, Socket socket) {
-        try (socket) {
+    /** Closes the load balancer's connections, and gives its new ones another certificate. */
+    synchronized void switchBalancer(SSLSocketFactory encryption) throws IOException {
+        balancerTls = encryption;
+        for (Socket connection : balancerConnections) {
+            connection.close();
+        }
+    }
+
+    private void serve(int node, Socket accepted, @Nullable SSLSocketFactory encryption) {
+        try (Socket socket = encryption == null ? accepted : encryption.createSocket(accepted, null, true)) {
             socket.setTcpNoDelay(true);
             InputStream in = new BufferedInputStream(socket.getInputStream());
             OutputStream out = new BufferedOutputStream(socket.getOutputStream());

@@ -56,6 +56,11 @@ public enum TlsFault {
         return this == CERTIFICATE_WANTED || this == CERTIFICATE_REFUSED || this == CERTIFICATE_ENDED;
     }
 
+    /** Whether the peer has responded, unlike one that only closed the connection. */
+    public boolean isResponse() {
+        return this != NO_HANDSHAKE && this != OTHER;
+    }
+
     /** Returns the fault whose description the message contains, or {@code null}. Prefer {@link #of}. */
     public static @Nullable TlsFault told(String message) {
         for (TlsFault fault : values()) {

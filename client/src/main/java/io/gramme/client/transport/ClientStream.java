@@ -256,6 +256,18 @@ final class ClientStream implements Exchange.Carrier {
         return retired && inFlight.isEmpty();
     }
 
+    /** Accepts no more requests, and closes the stream once those in flight have ended. */
+    void retire() {
+        boolean isIdle;
+        synchronized (this) {
+            retired = true;
+            isIdle = inFlight.isEmpty();
+        }
+        if (isIdle) {
+            close(new EOFException("the stream has ended"));
+        }
+    }
+
     /** Retires the stream if no data has arrived for a while, because the connection may be silently dead. */
     @Override
     public void onTimeout(Exchange exchange) {

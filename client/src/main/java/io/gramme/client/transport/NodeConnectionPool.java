@@ -301,6 +301,13 @@ final class NodeConnectionPool {
         return exchanges;
     }
 
+    void retireStreams() {
+        for (ClientStream stream : streams) {
+            drop(stream);
+            stream.retire();
+        }
+    }
+
     private synchronized void drop(ClientStream stream) {
         List<ClientStream> remaining = new ArrayList<>(List.of(streams));
         if (remaining.remove(stream)) {

@@ -132,6 +132,11 @@ public final class SocketWire implements Wire {
     }
 
     @Override
+    public void reconnect(URI node) {
+        pools.poolFor(node).retireStreams();
+    }
+
+    @Override
     public CompletableFuture<List<String>> resolve(String host) {
         return CompletableFuture.supplyAsync(() -> pools.connector().addresses(host), pools);
     }

@@ -38,6 +38,9 @@ public interface Wire extends AutoCloseable {
      */
     default void prepare(URI node, Map<String, String> headers) {}
 
+    /** Moves later requests to a new client stream, which a proxy may lead to another node. Requests in flight go on. */
+    default void reconnect(URI node) {}
+
     /** Looks up the IP addresses of a host, without blocking. There are none if the lookup fails. */
     default CompletableFuture<List<String>> resolve(String host) {
         return CompletableFuture.completedFuture(List.of());

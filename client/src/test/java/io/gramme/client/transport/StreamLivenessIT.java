@@ -67,6 +67,17 @@ class StreamLivenessIT {
         assertThat(node.connections).hasValue(2);
     }
 
+    @Test
+    void reconnectsWithoutFailingTheRequestsInFlight() throws IOException {
+        CompletableFuture<RawAnswer> inFlight = send(wire, node.address(), "/silent", NEVER);
+        assertServed();
+        wire.reconnect(node.address());
+        assertServed();
+        stream.send(new Frame.Response(2, 200, new Fields(), new byte[0]));
+        assertThat(inFlight.join().status()).isEqualTo(200);
+        assertThat(node.connections).hasValue(2);
+    }
+
     /** An increment has a {@code Prefer} header, like a long poll, but expects a prompt response. */
     @Test
     void replacesADeadConnectionThatCarriesOnlyAnIncrement() {
