@@ -4,25 +4,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.http.ProtocolGuard.ConnectionTimeouts;
 import io.gramme.node.api.http.admin.EventRoutes;
+import io.gramme.node.api.http.exchange.HttpCall;
 import io.gramme.node.api.http.exchange.HttpExchange;
+import io.gramme.node.api.http.exchange.RequestGate;
+import io.gramme.node.api.http.exchange.ResponseBody;
+import io.gramme.node.base.admission.BucketShare;
 import io.gramme.node.base.admission.MemoryBudget;
+import io.gramme.node.base.admission.PauseDetector;
 import io.gramme.node.base.config.GrammeConfig.TlsMode;
 import io.gramme.node.base.config.TlsFiles;
 import io.gramme.node.base.metrics.HttpMetrics;
 import io.gramme.node.base.runtime.Clock;
+import io.gramme.node.base.runtime.vertx.EventLoop;
 import io.gramme.node.base.tls.Credentials;
 import io.gramme.node.base.tls.TestAuthority;
+import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.membership.ClusterEvents;
+import io.netty.channel.ChannelOption;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -177,6 +187,35 @@ class ConnectionTimeoutsIT {
             }
             throw failure;
         }
+    }
+
+    /** The sockets' buffers are smaller than a part, so each part has to wait for the client. */
+    @Test
+    void aShutdownWaitsForTheLastPartOfAResponse() throws Exception {
+        idleMillis = NEVER_MILLIS;
+        byte[] body = new byte[8 * ResponseBody.PART_BYTES];
+        HttpServers servers = servers(request -> sendInParts(request, body), 10, false);
+        int port = port(servers.listenData("127.0.0.1", 0));
+        try (Socket socket = new Socket()) {
+            socket.setReceiveBufferSize(4 << 10);
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), WAIT_MILLIS);
+            socket.setSoTimeout(WAIT_MILLIS);
+            sendRequest(socket);
+            assertThat(socket.getInputStream().read()).isEqualTo('H');
+            servers.shutdown(Duration.ofMillis(NEVER_MILLIS));
+            String response = new String(socket.getInputStream().readAllBytes());
+            assertThat(response.length() - response.indexOf('\0')).isEqualTo(body.length);
+        }
+    }
+
+    private void sendInParts(HttpServerRequest request, byte[] body) {
+        ((ConnectionBase) request.connection()).channel().config().setOption(ChannelOption.SO_SNDBUF, 4 << 10);
+        RequestGate.Ports ports = new RequestGate.Ports(
+                new PauseDetector(clock, (delayMillis, task) -> () -> {}),
+                new EventLoop(Vertx.currentContext(), failure -> {}),
+                MemoryBudget.unlimited(clock),
+                bucket -> BucketSettings.NONE);
+        new HttpCall(request, ports).respond(200, ResponseBody.of(body), () -> BucketShare.ofCaller("test"));
     }
 
     @ParameterizedTest

@@ -218,10 +218,13 @@ public final class ConnectionInput extends ChannelDuplexHandler {
         }
     }
 
-    /** An empty socket alone proves nothing, because a sender that a full socket has held back needs time to resume. */
+    /** An empty socket does not show that a connection has caught up, because a sender that a full socket has held back needs time to resume. */
     private void checkCaughtUp() {
-        if (isSocketEmpty && isReading && held.isEmpty() && !isInRequest) {
-            backlog.onCaughtUp();
+        if (isSocketEmpty) {
+            backlog.onSocketEmpty();
+            if (isReading && held.isEmpty() && !isInRequest) {
+                backlog.onCaughtUp();
+            }
         }
     }
 

@@ -3,16 +3,24 @@ package io.gramme.node.api.http.exchange;
 /**
  * Bounds how long the next bytes of a connection have waited because the node did not read its socket. A stop delays
  * only the bytes that were in the buffers of the two operating systems, so it is forgotten once that many have been
- * read, if the connection has not caught up before. Confined to the connection's event loop.
+ * read, if the connection has not caught up before. If this node's buffer never came near being full, the sender was not
+ * held back, and the stop is forgotten as soon as that buffer is empty. Confined to the connection's event loop.
  */
 final class SocketBacklog {
     /** The default limit of a sender's buffer on Linux. The size of this node's own buffer is known. */
     private static final long SENDER_BYTES = 4 << 20;
 
+    /** Linux spends up to half of a buffer on overhead, and announces the rest to the sender only in steps. */
+    private static final int NEARLY_FULL_DIVISOR = 4;
+
+    /** The stops since the socket was last empty, as long as they cannot have filled it. */
+    private long localNanos;
+
+    private long bytesSinceEmpty;
+    private long receiveBufferBytes;
     private long earlierNanos;
     private long recentNanos;
     private long recentBytes;
-    private long bufferedBytes;
     private long stoppedSinceNanos;
     private boolean isStopped;
 
@@ -24,8 +32,16 @@ final class SocketBacklog {
     /** @param receiveBufferBytes how much the socket can hold */
     void onResumed(long nowNanos, long receiveBufferBytes) {
         isStopped = false;
-        recentNanos += nowNanos - stoppedSinceNanos;
-        bufferedBytes = receiveBufferBytes + SENDER_BYTES;
+        localNanos += nowNanos - stoppedSinceNanos;
+        this.receiveBufferBytes = receiveBufferBytes;
+        keepStopsIfNearlyFull();
+    }
+
+    private void keepStopsIfNearlyFull() {
+        if (bytesSinceEmpty >= receiveBufferBytes / NEARLY_FULL_DIVISOR) {
+            recentNanos += localNanos;
+            localNanos = 0;
+        }
     }
 
     /**
@@ -33,16 +49,24 @@ final class SocketBacklog {
      * empties a socket whose client has closed its side.
      */
     long onBytes(int count, long nowNanos) {
-        if (recentBytes > bufferedBytes) {
+        if (recentBytes > receiveBufferBytes + SENDER_BYTES) {
             earlierNanos = recentNanos;
             recentNanos = 0;
             recentBytes = 0;
         }
         recentBytes += count;
-        return earlierNanos + recentNanos + (isStopped ? nowNanos - stoppedSinceNanos : 0);
+        bytesSinceEmpty += count;
+        keepStopsIfNearlyFull();
+        return earlierNanos + recentNanos + localNanos + (isStopped ? nowNanos - stoppedSinceNanos : 0);
     }
 
-    /** Forgets all stops, because nothing waits any more. */
+    /** Forgets the stops that have delayed only the bytes that are now read. */
+    void onSocketEmpty() {
+        localNanos = 0;
+        bytesSinceEmpty = 0;
+    }
+
+    /** Forgets the other stops too, because nothing waits any more. */
     void onCaughtUp() {
         earlierNanos = 0;
         recentNanos = 0;
