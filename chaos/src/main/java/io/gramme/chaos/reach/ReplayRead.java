@@ -53,6 +53,11 @@ final class ReplayRead implements ReadFile {
     }
 
     @Override
+    public boolean isReplaced() throws IOException {
+        return file.isReplaced();
+    }
+
+    @Override
     public ByteBuffer load(long position, int length) throws IOException {
         return file.load(position, length);
     }

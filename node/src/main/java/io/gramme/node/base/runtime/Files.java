@@ -3,7 +3,6 @@ package io.gramme.node.base.runtime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The port for disk access. Paths are relative to the node's data directory and separated by {@code /}. Data is durable
@@ -51,11 +50,6 @@ public interface Files {
 
     /** Length in bytes. */
     long size(String path) throws IOException;
-
-    /** A value that differs once another file has been renamed to this path, or {@code null} if that is unknown. */
-    default @Nullable Object identity(String path) throws IOException {
-        return null;
-    }
 
     /** The sorted names in a directory. A missing directory yields an empty list; any other failure throws. */
     List<String> list(String directory) throws IOException;
@@ -179,6 +173,9 @@ public interface Files {
          * @return the bytes read; fewer than requested only at the end of the file, and 0 beyond it
          */
         int read(long position, ByteBuffer into) throws IOException;
+
+        /** Whether the path by which it was opened now names another file. Fails if that path no longer exists. */
+        boolean isReplaced() throws IOException;
 
         /** Whether a read of the range would be served from the page cache. Never blocks; {@code true} if unknown. */
         default boolean isCached(long position, int length) {

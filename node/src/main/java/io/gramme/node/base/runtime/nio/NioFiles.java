@@ -55,8 +55,16 @@ public final class NioFiles implements Files {
 
     @Override
     public ReadFile open(String path) throws IOException {
+        Path file = resolve(path);
+        Object key = fileKey(file);
         return new NioReadFile(
-                path, spares.openWithReserve(() -> FileChannel.open(resolve(path), StandardOpenOption.READ)));
+                path, file, key, spares.openWithReserve(() -> FileChannel.open(file, StandardOpenOption.READ)));
+    }
+
+    /** The device and inode, or {@code null} on a file system without them. */
+    static @Nullable Object fileKey(Path file) throws IOException {
+        return java.nio.file.Files.readAttributes(file, BasicFileAttributes.class)
+                .fileKey();
     }
 
     @Override
@@ -144,12 +152,6 @@ public final class NioFiles implements Files {
     @Override
     public long size(String path) throws IOException {
         return java.nio.file.Files.size(resolve(path));
-    }
-
-    @Override
-    public @Nullable Object identity(String path) throws IOException {
-        return java.nio.file.Files.readAttributes(resolve(path), BasicFileAttributes.class)
-                .fileKey();
     }
 
     @Override

@@ -5,19 +5,26 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a real file. Thread-safe, because reads are positional. Mapped views are unmapped on close. */
 final class NioReadFile implements ReadFile {
 
     private final String path;
+    private final Path file;
+    private final @Nullable Object key;
     private final FileChannel channel;
     private final PageResidency residency;
     private final List<MappedByteBuffer> views = new ArrayList<>();
 
-    NioReadFile(String path, FileChannel channel) {
+    NioReadFile(String path, Path file, @Nullable Object key, FileChannel channel) {
         this.path = path;
+        this.file = file;
+        this.key = key;
         this.channel = channel;
         this.residency = new PageResidency(channel);
     }
@@ -46,6 +53,11 @@ final class NioReadFile implements ReadFile {
         } catch (IOException e) {
             throw NioFiles.withPath(path, e);
         }
+    }
+
+    @Override
+    public boolean isReplaced() throws IOException {
+        return !Objects.equals(key, NioFiles.fileKey(file));
     }
 
     @Override

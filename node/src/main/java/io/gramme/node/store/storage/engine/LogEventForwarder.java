@@ -5,7 +5,6 @@ import io.gramme.node.store.storage.log.DiskSpaceState;
 import io.gramme.node.store.storage.log.LogListener;
 import java.util.List;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
 /** Forwards the log writer's events to the shards and the background executor. */
 final class LogEventForwarder implements LogListener {
@@ -25,11 +24,8 @@ final class LogEventForwarder implements LogListener {
     }
 
     @Override
-    public void onSegment(int segment, Files.ReadFile file, @Nullable Object identity) {
-        ports.background().execute(() -> {
-            engine.context.segments().onOpened(segment, file);
-            engine.context.segments().get(segment).identity = identity;
-        });
+    public void onSegment(int segment, Files.ReadFile file) {
+        ports.background().execute(() -> engine.context.segments().onOpened(segment, file));
         forEachShard((storage, groups) -> {
             storage.segmentReader().add(segment, file);
             storage.log().onNewSegment(segment);

@@ -195,7 +195,6 @@ final class Packing {
     private void swap(PackedSegment replacement) {
         Files.ReadFile original = segment.file;
         segment.file = replacement;
-        segment.identity = null;
         int[] pendingReplies = {shards.size()};
         shards.forEach(shard -> shard.replaceSegment(segment.number, replacement, () -> {
             if (--pendingReplies[0] == 0) {

@@ -31,9 +31,6 @@ final class SegmentCatalog {
         boolean damaged;
         /** Whether another program has deleted or replaced its file, whose records are lost unless they are relocated. */
         boolean fileDeleted;
-        /** The {@link Files#identity} of a file that this process has created and not packed; otherwise {@code null}. */
-        @Nullable
-        Object identity;
         /** The length of its file at the {@link SegmentWatch}'s last check. */
         long observedBytes;
         /** Whether its removals were released, which happens once it is the oldest segment. */

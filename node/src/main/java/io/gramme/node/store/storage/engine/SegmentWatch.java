@@ -27,7 +27,7 @@ final class SegmentWatch {
     private static boolean check(EngineContext context, SegmentCatalog.Segment segment) throws IOException {
         Files files = context.ports().files();
         String path = SegmentFile.path(segment.number);
-        if (!files.exists(path) || (segment.identity != null && !segment.identity.equals(files.identity(path)))) {
+        if (!files.exists(path) || segment.file.isReplaced()) {
             context.segments().onFileDeleted(segment);
             context.ports().events().onSegmentDeleted(segment.number);
             return true;

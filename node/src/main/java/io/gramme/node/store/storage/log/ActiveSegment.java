@@ -94,7 +94,7 @@ final class ActiveSegment {
         framingBytes = FrameFormat.SEGMENT_FRAME_BYTES + FrameFormat.SEAL_FRAME_BYTES;
         forcedOffset = FrameFormat.SEGMENT_FRAME_BYTES;
         reader = files.open(path);
-        listener.onSegment(next, reader, files.identity(path));
+        listener.onSegment(next, reader);
     }
 
     /** Fsyncs and seals the segment, leaving the log without an active one. */

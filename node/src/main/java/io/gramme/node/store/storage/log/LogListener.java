@@ -1,12 +1,11 @@
 package io.gramme.node.store.storage.log;
 
 import io.gramme.node.base.runtime.Files;
-import org.jspecify.annotations.Nullable;
 
 /** Receives the log writer's events, on the writer's executor. */
 public interface LogListener {
     /** A new segment was created and is readable. None of its frames commits before this call. */
-    void onSegment(int segment, Files.ReadFile file, @Nullable Object identity);
+    void onSegment(int segment, Files.ReadFile file);
 
     /** A segment was sealed at this offset and is durable. {@code framingBytes} of it belong to no record. */
     void onSealed(int segment, int endOffset, int framingBytes);

@@ -102,6 +102,11 @@ public final class PackedSegment implements Files.ReadFile {
     }
 
     @Override
+    public boolean isReplaced() throws IOException {
+        return file.isReplaced();
+    }
+
+    @Override
     public int read(long position, ByteBuffer into) throws IOException {
         return read(position, into, false);
     }

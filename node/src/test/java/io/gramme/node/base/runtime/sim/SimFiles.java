@@ -285,8 +285,7 @@ public final class SimFiles implements Files {
         return disk.file(path).visible.length();
     }
 
-    @Override
-    public Object identity(String path) throws IOException {
+    Inode inode(String path) throws IOException {
         return disk.file(path);
     }
 

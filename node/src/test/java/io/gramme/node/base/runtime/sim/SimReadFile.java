@@ -33,6 +33,11 @@ final class SimReadFile implements ReadFile {
     }
 
     @Override
+    public boolean isReplaced() throws IOException {
+        return !inode.equals(files.inode(path));
+    }
+
+    @Override
     public boolean isCached(long position, int length) {
         requireOpen();
         return files.pageCache().isCached(inode.id, position, length);
