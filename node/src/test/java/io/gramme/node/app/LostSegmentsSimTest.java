@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.api.http.SimHttpCluster;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -189,11 +190,7 @@ class LostSegmentsSimTest {
         assertThat(cluster.data(0).get("/v1/strong/b/s").text()).isEqualTo("v");
 
         cluster.nodes().stop(0);
-        for (String group : disk().list("index")) {
-            for (String file : disk().list("index/" + group)) {
-                disk().delete("index/" + group + "/" + file);
-            }
-        }
+        deleteIndex(disk());
         cluster.startNodes(0);
         assertThat(cluster.data(0).send("PUT", "/v1/kv/b/k0", "restored").status())
                 .isEqualTo(204);
@@ -236,5 +233,87 @@ class LostSegmentsSimTest {
         disk().rename("log/aside", segment);
         cluster.startNodes(0);
         assertFirstNodeHasAllKeys(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void aRunningNodeSavesTheRecordsOfReplacedSegments(boolean restarted, boolean packed) throws IOException {
+        startAndFill(1, packed);
+        if (restarted) {
+            cluster.nodes().stop(0);
+            cluster.startNodes(0);
+        }
+        cluster.run(Duration.ofSeconds(20));
+        assertThat(status().path("troubles")).isEmpty();
+        String segment = segments().get(0);
+        try (var other = disk().create("log/other")) {
+            other.append(ByteBuffer.allocate((int) disk().size(segment)));
+            other.force();
+        }
+        disk().rename("log/other", segment);
+        disk().forceDirectory("log");
+        cluster.run(Duration.ofSeconds(20));
+
+        assertThat(status().path("troubles").findValuesAsText("reason")).containsExactly("segment-deleted");
+        cluster.nodes().kill(0);
+        cluster.startNodes(0);
+        assertFirstNodeHasAllKeys(1);
+    }
+
+    /** Returns the name that the first segment had. Each node keeps the file as {@code log/aside}. */
+    private String loseTheFirstSegmentOnAllNodes() throws IOException {
+        startAndFill(3, false);
+        List.of(1, 2).forEach(node -> cluster.admin(node).send("POST", "/v1/admin/compact", "{}"));
+        cluster.run(Duration.ofSeconds(20));
+        String segment = segments().get(0);
+        for (int node = 0; node < 3; node++) {
+            cluster.nodes().stop(node);
+            cluster.nodes().disk(node).rename(segment, "log/aside");
+        }
+        cluster.startNodes(0, 1, 2);
+        cluster.run(Duration.ofSeconds(40));
+        assertThat(status().path("troubles").findValuesAsText("reason"))
+                .contains("failing-key")
+                .doesNotContain("untrusted");
+        assertThat(status().path("state").asText()).isEqualTo("degraded");
+        assertThat(cluster.data(0).get("/v1/kv/b/k0").status()).isEqualTo(503);
+        assertThat(cluster.data(0).get("/v1/kv/b/k" + (KEYS - 1)).status()).isEqualTo(200);
+        return segment;
+    }
+
+    @Test
+    void recordsThatAllOwnersHaveLostAreReportedUntilOneHasItsFileBack() throws IOException {
+        String segment = loseTheFirstSegmentOnAllNodes();
+
+        cluster.nodes().stop(2);
+        cluster.nodes().disk(2).rename("log/aside", segment);
+        cluster.startNodes(2);
+        cluster.run(Duration.ofSeconds(40));
+
+        assertFirstNodeHasAllKeys(3);
+    }
+
+    @Test
+    void recordsThatAllOwnersHaveLostCanBeGivenUp() throws IOException {
+        loseTheFirstSegmentOnAllNodes();
+
+        for (int node = 0; node < 3; node++) {
+            cluster.nodes().stop(node);
+            deleteIndex(cluster.nodes().disk(node));
+        }
+        cluster.startNodes(0, 1, 2);
+
+        cluster.await("health", this::status, status -> status.path("healthy").asBoolean());
+        assertThat(cluster.data(0).send("PUT", "/v1/kv/b/k0", "restored").status())
+                .isEqualTo(204);
+        assertThat(cluster.data(0).get("/v1/kv/b/k" + (KEYS - 1)).status()).isEqualTo(200);
+    }
+
+    private static void deleteIndex(SimFiles disk) throws IOException {
+        for (String group : disk.list("index")) {
+            for (String file : disk.list("index/" + group)) {
+                disk.delete("index/" + group + "/" + file);
+            }
+        }
     }
 }

@@ -25,7 +25,7 @@ public record FailingKey(Work work, @Nullable Key key, String cause, long sinceM
         return switch (work) {
             case SIZE -> "its replicas keep their values, but differ until you resolve or delete the key";
             case DAMAGE ->
-                "start the owner that is down, and only if its disk is lost, give up the record with gramme cluster recover --lost; without another owner, put the missing files back, or see GrammeNodeUnwell in the runbook";
+                "start the owner that is down, and only if its disk is lost, give up the record with gramme cluster recover --lost; if no owner has an intact copy, put the missing files back, or see GrammeNodeUnwell in the runbook";
             case TASK -> "background work may have stopped: report the stack trace in its log, and restart it";
             default -> "report the stack trace in its log" + (key == null ? "" : ", and overwrite or delete the key");
         };

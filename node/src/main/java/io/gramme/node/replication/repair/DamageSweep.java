@@ -47,7 +47,7 @@ final class DamageSweep {
         storage = null;
     }
 
-    /** @param onSwept called once all records that have another owner are repaired; replaces the previous callback */
+    /** @param onSwept called once all records that have an intact copy are repaired; replaces the previous callback */
     void add(int segment, Runnable onSwept) {
         waiting.add(segment);
         onFinished = onSwept;

@@ -22,6 +22,10 @@ public final class DamagedRecords {
     private final ExchangePorts ports;
     private final Listener listener;
     private final Map<Key, Integer> pending = new LinkedHashMap<>();
+
+    /** The records without an intact copy. They are retried last, in case an operator restores an owner's files. */
+    private final Map<Key, Integer> unrepairable = new LinkedHashMap<>();
+
     private @Nullable RecordStore records;
     private @Nullable RecordRepair repair;
     private IntConsumer onVoteLost = partition -> {};
@@ -61,7 +65,7 @@ public final class DamagedRecords {
 
     /** Queues an unreadable record. Returns {@code false} if it is already queued or the queue is full. */
     public boolean enqueue(int partition, Key key) {
-        if (pending.containsKey(key) || pending.size() >= MAX_PENDING) {
+        if (pending.containsKey(key) || unrepairable.containsKey(key) || pending.size() >= MAX_PENDING) {
             return false;
         }
         ports.metrics().corruptRecordFound();
@@ -73,10 +77,10 @@ public final class DamagedRecords {
 
     /** Returns the number of records that are waiting for repair. */
     public int pendingCount() {
-        return pending.size();
+        return pending.size() + unrepairable.size();
     }
 
-    /** Whether a waiting record has another owner, from which it can be repaired. */
+    /** Whether a waiting record has another owner that may have an intact copy. */
     boolean hasRepairable() {
         Ring ring = ports.views().current().ring();
         return ring != null
@@ -86,11 +90,12 @@ public final class DamagedRecords {
 
     private void repairNext() {
         RecordStore store = records;
-        if (busy || backingOff || pending.isEmpty() || store == null) {
+        Map<Key, Integer> queue = pending.isEmpty() ? unrepairable : pending;
+        if (busy || backingOff || queue.isEmpty() || store == null) {
             return;
         }
         busy = true;
-        Map.Entry<Key, Integer> first = pending.entrySet().iterator().next();
+        Map.Entry<Key, Integer> first = queue.entrySet().iterator().next();
         Key key = first.getKey();
         int partition = first.getValue();
         Consumer<Result> onEnd = result -> {
@@ -107,13 +112,21 @@ public final class DamagedRecords {
     private void onRepairEnded(Key key, int partition, Result result) {
         busy = false;
         pending.remove(key);
+        unrepairable.remove(key);
         if (result == Result.WAITING) {
             pending.put(key, partition);
-            backingOff = true;
-            ports.timers().schedule(BACKOFF_MILLIS.delay(retries++), () -> {
-                backingOff = false;
+            backOff();
+            return;
+        }
+        if (result == Result.NO_INTACT_COPY) {
+            if (unrepairable.size() < MAX_PENDING) {
+                unrepairable.put(key, partition);
+            }
+            if (pending.isEmpty()) {
+                backOff();
+            } else {
                 repairNext();
-            });
+            }
             return;
         }
         retries = 0;
@@ -121,5 +134,13 @@ public final class DamagedRecords {
             listener.onRepaired(partition, result == Result.REPAIRED);
         }
         repairNext();
+    }
+
+    private void backOff() {
+        backingOff = true;
+        ports.timers().schedule(BACKOFF_MILLIS.delay(retries++), () -> {
+            backingOff = false;
+            repairNext();
+        });
     }
 }

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * merge with the same hash proves that nothing was lost. Otherwise the merge replaces the record only after all owners
  * have responded, even if none has a copy. An owner that is down is awaited even while a plan removes it, because its
  * disk may hold the record. That plan waits too, so the key is reported until the owner returns or is declared lost.
- * A sole owner keeps the record and leaves the decision to the operator. Confined to the shard's event loop;
- * reports one result.
+ * If there is no other owner, or another owner's copy is unreadable too, the node keeps the record and leaves the
+ * decision to the operator. Confined to the shard's event loop; reports one result.
  */
 final class RecordRepair {
     private static final int TIMEOUT_MILLIS = 5_000;
@@ -44,6 +44,7 @@ final class RecordRepair {
     private boolean hasOtherOwners;
     private int outstanding = 1;
     private boolean allReplied = true;
+    private boolean isUnreadableElsewhere;
     private boolean abandoned;
     private @Nullable KeyRecord merged;
     private @Nullable String absentLeaver;
@@ -56,6 +57,8 @@ final class RecordRepair {
         REPAIRED_WITH_LOSS,
         /** Not all owners responded; the repair must be retried. */
         WAITING,
+        /** All owners responded, and none can restore the record unless an operator restores its files. */
+        NO_INTACT_COPY,
         /** This node no longer owns the partition, so its copy is not needed. */
         NOT_OWNED
     }
@@ -115,7 +118,8 @@ final class RecordRepair {
     }
 
     private void onRecords(PeerOutcome outcome) {
-        if (outcome instanceof RecordList list && list.unreadable() == 0) {
+        if (outcome instanceof RecordList list) {
+            isUnreadableElsewhere |= list.unreadable() > 0;
             list.records().stream().filter(found -> found.key().equals(key)).forEach(found -> merge(found.record()));
         } else {
             allReplied = false;
@@ -137,15 +141,19 @@ final class RecordRepair {
             records.storage().prefetcher().whenCached(key, Part.RECORD, 0, () -> {
                 if (!abandoned) {
                     Result result = restore();
-                    if (result == Result.WAITING && (absentLeaver != null || !hasOtherOwners)) {
-                        String cause = hasOtherOwners
-                                ? absentLeaver + " may hold the only intact copy"
-                                : "it has no other owner";
-                        records.storage().guard().report(Work.DAMAGE, key, cause);
-                    }
+                    reportIfStuck(result);
                     onEnd.accept(result);
                 }
             });
+        }
+    }
+
+    private void reportIfStuck(Result result) {
+        if (result == Result.NO_INTACT_COPY) {
+            String cause = hasOtherOwners ? "no other owner has an intact copy" : "it has no other owner";
+            records.storage().guard().report(Work.DAMAGE, key, cause);
+        } else if (result == Result.WAITING && absentLeaver != null) {
+            records.storage().guard().report(Work.DAMAGE, key, absentLeaver + " may hold the only intact copy");
         }
     }
 
@@ -156,12 +164,15 @@ final class RecordRepair {
         KeyRecord recovered = merged;
         // A purged key reads as a context without versions, which is never stored.
         if (recovered == null || recovered.siblings().isEmpty()) {
-            return allReplied && hasOtherOwners ? remove() : Result.WAITING;
+            if (!allReplied) {
+                return Result.WAITING;
+            }
+            return hasOtherOwners && !isUnreadableElsewhere ? remove() : Result.NO_INTACT_COPY;
         }
         boolean lossless = records.storage().header(KeySpace.LIVE, key) instanceof HeaderFound original
                 && original.header().versionHash() == records.versionHash(recovered);
-        if (!lossless && !allReplied) {
-            return Result.WAITING;
+        if (!lossless && (!allReplied || isUnreadableElsewhere)) {
+            return allReplied ? Result.NO_INTACT_COPY : Result.WAITING;
         }
         if (!records.replace(ChangeCause.REPAIR, key, recovered)) {
             return Result.WAITING;

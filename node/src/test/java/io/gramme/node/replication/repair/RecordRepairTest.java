@@ -60,19 +60,29 @@ class RecordRepairTest {
     }
 
     @Test
-    void waitsIfAnotherOwnersCopyIsUnreadableToo() {
-        TestCluster cluster = new TestCluster(3);
+    void keepsTheRecordIfAnotherOwnersCopyIsUnreadableToo() {
+        TestCluster cluster = new RepairFixture().cluster;
         damage(cluster.node(0));
         damage(cluster.node(2));
-        assertThat(repair(cluster)).isEqualTo(Result.WAITING);
+        assertThat(repair(cluster)).isEqualTo(Result.NO_INTACT_COPY);
         assertThat(lookup(cluster)).isInstanceOf(RecordStore.ReadFailed.class);
+    }
+
+    @Test
+    void waitsForAnOwnerThatIsDownAlthoughAnotherCopyIsUnreadableToo() {
+        TestCluster cluster = new RepairFixture().cluster;
+        damage(cluster.node(0));
+        damage(cluster.node(2));
+        cluster.kill(cluster.node(1));
+
+        assertThat(repair(cluster)).isEqualTo(Result.WAITING);
     }
 
     @Test
     void aSoleOwnerKeepsAnUnreadableRecord() {
         TestCluster cluster = new TestCluster(1, 1);
         damage(cluster.node(0));
-        assertThat(repair(cluster)).isEqualTo(Result.WAITING);
+        assertThat(repair(cluster)).isEqualTo(Result.NO_INTACT_COPY);
         assertThat(lookup(cluster)).isInstanceOf(RecordStore.ReadFailed.class);
     }
 
