@@ -1,6 +1,7 @@
 package io.gramme.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.gramme.cli.InProcessCli.Result;
 import io.gramme.cli.command.ExitCodes;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -131,7 +133,69 @@ class InstalledNodesIT {
         String pid = Files.readString(node(1).resolve("pid")).split(" ", -1)[0];
         assertThat(new ProcessBuilder("kill", "-STOP", pid).start().waitFor()).isZero();
 
-        assertThat(runOk(1, "node restart").err()).contains("was killed", "has restarted");
+        assertThat(runOn(1, "node restart").err()).contains("cannot check", "did not respond", "--force");
+        assertThat(runOk(1, "node restart --force").err()).contains("was killed", "has restarted");
+    }
+
+    @Test
+    void restartTakesNoRejectedCheckAsPermission() throws IOException {
+        runOk(1, "node start");
+        String pid = Files.readString(node(1).resolve("pid"));
+        Files.writeString(node(1).resolve("admin.token"), "a-token-that-the-node-has-not-loaded");
+
+        Result rejected = runOn(1, "node restart");
+
+        assertThat(rejected.code()).isEqualTo(ExitCodes.AUTH);
+        assertThat(rejected.err()).contains("cannot check", "--force");
+        assertThat(node(1).resolve("pid")).hasContent(pid);
+    }
+
+    @Test
+    void restartKeepsANodeRunningWhoseNewPortIsInUse() throws IOException {
+        runOk(1, "node start");
+        String pid = Files.readString(node(1).resolve("pid"));
+        Path file = node(1).resolve("gramme.yaml");
+        String valid = Files.readString(file);
+        String newPort = ":" + (nodes.basePort() + 5);
+
+        try (ServerSocket other = new ServerSocket(nodes.basePort() + 5, 50, InetAddress.getLoopbackAddress())) {
+            for (int port = nodes.basePort(); port <= nodes.basePort() + 1; port++) {
+                Files.writeString(file, valid.replace(":" + port, ":" + other.getLocalPort()));
+                assertThat(runOn(1, "node restart").err()).contains("would not start again", newPort);
+                assertThat(node(1).resolve("pid")).hasContent(pid);
+            }
+        }
+
+        assertThat(runOk(1, "node restart").err()).contains("has restarted");
+    }
+
+    @Test
+    void restartKeepsANodeRunningWhoseLogFileCannotBeWritten() throws IOException {
+        runOk(1, "node start");
+        String pid = Files.readString(node(1).resolve("pid"));
+        Path log = node(1).resolve("node.log");
+        Files.delete(log);
+        Files.createDirectory(log);
+
+        assertThat(runOn(1, "node restart").err()).contains("n1 keeps running", "log.file");
+        assertThat(node(1).resolve("pid")).hasContent(pid);
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() ->
+                        assertThat(runOn(1, "cluster status -o json").out()).contains("config-invalid", "log.file"));
+    }
+
+    @Test
+    void restartAcceptsTlsFilesThatWereMovedOnceTheConfigurationNamesThem() throws IOException {
+        runOk(1, "node start");
+        Files.move(node(1).resolve("node.key"), node(1).resolve("moved.key"));
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () -> assertThat(runOn(1, "cluster status -o json").out())
+                                .contains("certificate-files", "config-invalid"));
+        Path file = node(1).resolve("gramme.yaml");
+        Files.writeString(file, Files.readString(file).replace("node.key", "moved.key"));
+
+        assertThat(runOk(1, "node restart").err()).contains("has restarted");
     }
 
     @Test

@@ -49,10 +49,7 @@ public final class StopPermission {
         List<ClusterStatus.MemberProblem> problems =
                 status.status() == 200 ? ClusterStatus.of(status.json()).problems() : List.of();
         return problems.stream()
-                .filter(problem -> problem.reason().equals("config-invalid")
-                        || (problem.reason().equals("certificate-files")
-                                && problem.member()
-                                        .equals(status.json().path("node").asText())))
+                .filter(problem -> problem.reason().equals("config-invalid"))
                 .map(ClusterStatus.MemberProblem::text)
                 .findFirst()
                 .orElseGet(() -> refusal(admin, null));
@@ -72,9 +69,18 @@ public final class StopPermission {
         return "";
     }
 
-    /** Waits briefly for the permission, as a command does that has {@code --force}. */
+    /** Waits briefly for the permission, as a command does that has {@code --force}. A failed check is no permission. */
     public static void require(Supplier<String> refusal) {
-        String reason = await(refusal, PATIENCE);
+        String reason;
+        try {
+            reason = await(refusal, PATIENCE);
+        } catch (CommandFailure failure) {
+            throw new CommandFailure(
+                    failure.exitCode(),
+                    "cannot check whether the node may stop: " + failure.getMessage(),
+                    (failure.nextStep() == null ? "" : failure.nextStep() + "; ")
+                            + "to skip the check, for example because the node hangs, pass --force");
+        }
         if (!reason.isEmpty()) {
             throw new CommandFailure(
                     ExitCodes.UNHEALTHY,

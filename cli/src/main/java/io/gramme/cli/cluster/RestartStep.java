@@ -81,13 +81,11 @@ final class RestartStep {
         return result;
     }
 
-    /** The restart of a node that does not respond can make nothing worse. */
+    /** The restart of a node that responds neither to this command nor to the cluster can make nothing worse. */
     private void requireSafeRestart(RestartStatus node) {
-        if (force || node.uptimeSeconds() < 0) {
-            return;
+        if (!force && (node.uptimeSeconds() >= 0 || node.member().isAlive())) {
+            StopPermission.require(() -> StopPermission.refusalOfRestart(AdminClient.of(cli, node.name())));
         }
-        AdminClient admin = AdminClient.of(cli, node.name());
-        StopPermission.require(() -> StopPermission.refusalOfRestart(admin));
     }
 
     private static RestartStatus statusOf(List<RestartStatus> statuses, String name) {

@@ -124,15 +124,17 @@ public record ManagedNodeDirectory(Path directory, String logName) {
                         launcher().toString(),
                         "config",
                         "check",
+                        "--before-start",
                         "-c",
-                        configFile().toString())
+                        configFile().toString(),
+                        "--log.file",
+                        logFile().toString())
                 .directory(directory.toFile())
                 .redirectInput(new File("/dev/null"))
                 .redirectErrorStream(true)
                 .start();
         String output = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        // The check only warns of what depends on the machine and the user, but these are the node's own.
-        if (check.onExit().join().exitValue() != 0 || output.contains("the node will not start")) {
+        if (check.onExit().join().exitValue() != 0) {
             throw new CommandFailure(
                     ExitCodes.ERROR,
                     name + " keeps running, because it would not start again: " + output.strip(),

@@ -4,6 +4,7 @@ import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.NodeHttp;
+import io.gramme.cli.api.NodeHttp.NoNodeReachable;
 import io.gramme.cli.api.StopPermission;
 import io.gramme.cli.api.StopPermission.ForceOption;
 import io.gramme.cli.command.CommandFailure;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -95,9 +97,8 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
                     .reportSuccess(node.name() + (wasRunning ? " is already running" : " is running") + " at "
                             + node.dataUri());
         } else {
-            String refusal = node.managedDirectory().process().isPresent() ? refusal(node) : "";
-            if (!refusal.isEmpty()) {
-                cli.console().warn(refusal);
+            if (node.managedDirectory().process().isPresent()) {
+                warnOfOutage(node);
             }
             boolean wasRunning = node.managedDirectory().stop(node.name(), cli.timeoutOr(Duration.ZERO));
             cli.console().reportSuccess(node.name() + (wasRunning ? " has stopped" : " is not running"));
@@ -127,29 +128,40 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
                 || (address.getHost() != null && ThisMachine.isLocalHost(address.getHost()));
     }
 
-    /** If no check is possible, the node is hung or no longer matches its files. Either is a reason to restart it. */
-    private String refusal(InstalledNode node) {
+    private void warnOfOutage(InstalledNode node) {
         try {
-            return askCluster(node);
+            String refusal = ask(node, admin -> StopPermission.refusal(admin, null));
+            if (!refusal.isEmpty()) {
+                cli.console().warn(refusal);
+            }
         } catch (CommandFailure failure) {
             cli.console().warn("cannot check whether " + node.name() + " may stop: " + failure.getMessage());
-            return "";
         }
     }
 
-    private String askCluster(InstalledNode node) {
+    /**
+     * Returns the node's refusal to stop, or an empty string. A node that accepts no connection serves nobody, and may
+     * stop.
+     *
+     * @throws CommandFailure if the node may be serving, but does not answer
+     */
+    private String ask(InstalledNode node, Function<AdminClient, String> refusal) {
         try {
             NodeHttp http = new NodeHttp(CHECK_TIMEOUT, node.credentials());
-            AdminClient admin = new AdminClient(http, node.adminUri(), List.of(node.adminUri()));
-            return action == Action.RESTART
-                    ? StopPermission.refusalOfRestart(admin)
-                    : StopPermission.refusal(admin, null);
-        } catch (CommandFailure failure) {
-            if (failure.exitCode() == ExitCodes.TIMEOUT) {
-                throw failure;
+            return refusal.apply(new AdminClient(http, node.adminUri(), List.of(node.adminUri())));
+        } catch (CommandFailure direct) {
+            try {
+                // The edit that needs the restart may have changed the admin address or the credentials.
+                return refusal.apply(AdminClient.of(cli, cli.pollingHttp(CHECK_TIMEOUT), node.name()));
+            } catch (CommandFailure indirect) {
+                if (!(direct instanceof NoNodeReachable)) {
+                    throw direct;
+                } else if (!(indirect instanceof NoNodeReachable)) {
+                    throw indirect;
+                }
+                cli.console().warn("cannot check whether " + node.name() + " may stop: " + direct.getMessage());
+                return "";
             }
-            // The edit that needs the restart may have changed the admin address or the credentials.
-            return StopPermission.refusal(AdminClient.of(cli, cli.pollingHttp(CHECK_TIMEOUT), null), node.name());
         }
     }
 
@@ -174,7 +186,7 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
         if (!force.isSet) {
             node.managedDirectory().requireValidConfiguration(node.name());
             awaitNoticeOfEdit(node.managedDirectory().configFile());
-            StopPermission.require(() -> refusal(node));
+            StopPermission.require(() -> ask(node, StopPermission::refusalOfRestart));
         }
         InstalledNodeStarter starter = new InstalledNodeStarter(cli, node);
         try {

@@ -71,4 +71,25 @@ class RestartIT {
             assertThat(node.requests).anyMatch(request -> request.line().equals("POST /v1/admin/undrain"));
         }
     }
+
+    @Test
+    void doesNotRestartALiveNodeThatRejectsTheCheck() throws Exception {
+        try (FakeNode node = new FakeNode()) {
+            String members = "{\"members\":[{\"id\":\"c274\",\"name\":\"n1\",\"state\":\"%s\",\"admin\":\""
+                    + node.address() + "\"}]}";
+            node.on("GET /v1/ring", 200, Map.of(), members.formatted("alive"))
+                    .on("GET /v1/admin/cluster", 200, Map.of(), members.formatted("alive"))
+                    .on("GET /version", 200, Map.of(), "{\"version\":\"0.1\"}")
+                    .on("GET /metrics", 401, Map.of(), "{}")
+                    .on("GET /v1/admin/ok-to-stop", 401, Map.of(), "{}");
+            List<String> restart = List.of("cluster", "restart", "--yes", "-e", node.address(), "--command", "exit 1");
+
+            assertThat(InProcessCli.run(restart).err())
+                    .contains("cannot check", "--force")
+                    .doesNotContain("exit 1");
+
+            node.on("GET /v1/admin/cluster", 200, Map.of(), members.formatted("dead"));
+            assertThat(InProcessCli.run(restart).err()).contains("the command exited with code 1");
+        }
+    }
 }

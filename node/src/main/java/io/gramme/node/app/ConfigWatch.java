@@ -11,6 +11,7 @@ import io.gramme.node.cluster.membership.ClusterEvents;
 import io.gramme.node.cluster.membership.NodeWarning;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,6 +35,9 @@ final class ConfigWatch {
     private List<Token> tokensInUse;
     /** The latest configuration that is known to start. Confined to the reading thread. */
     private Loaded startable;
+
+    /** The certificate of {@link #startable}, whose file can change without an edit. Confined likewise. */
+    private String startableCertificate = "";
 
     private volatile boolean isMember;
 
@@ -88,10 +92,27 @@ final class ConfigWatch {
         return conflicts;
     }
 
-    /** The checks bind sockets and parse keys, so they are not repeated for settings that have passed them. */
+    private static String readCertificate(GrammeConfig.Tls tls) {
+        try {
+            return tls.isOn() ? Main.readText(tls.cert().orElseThrow()) : "";
+        } catch (IOException e) {
+            // The loader reports that.
+            return "";
+        }
+    }
+
+    /** Most checks bind sockets or parse keys, so they are not repeated for settings that have passed them. */
     private ConfigResult withStartChecks(ConfigResult result) {
-        if (!(result instanceof Loaded loaded)
-                || startable.parsed().changedIn(loaded.parsed()).isEmpty()) {
+        if (!(result instanceof Loaded loaded)) {
+            return result;
+        }
+        List<String> unavailable = StartChecks.unavailableResources(
+                loaded.config(), started.config().listen());
+        if (!unavailable.isEmpty()) {
+            return rejection(unavailable);
+        }
+        String certificate = readCertificate(loaded.config().tls());
+        if (startable.parsed().changedIn(loaded.parsed()).isEmpty() && certificate.equals(startableCertificate)) {
             return result;
         }
         StartChecks checks = StartChecks.of(loaded.config());
@@ -103,6 +124,7 @@ final class ConfigWatch {
             return checks.errors().isEmpty() ? rejection(problems) : new Rejected(checks.errors());
         }
         startable = loaded;
+        startableCertificate = certificate;
         return result;
     }
 

@@ -52,6 +52,9 @@ import org.jspecify.annotations.Nullable;
 public final class Main {
     private static final String DEFAULT_FILE = "gramme.yaml";
     private static final String SHOW_ORIGIN = "--show-origin";
+    /** Passed by {@code node restart}, which runs on the node's machine and as its user, so a warning is an error. */
+    private static final String BEFORE_START = "--before-start";
+
     private static final Set<String> HELP_FLAGS = Set.of("--help", "-h");
     private static final String USAGE_TEXT = """
             usage: gramme server [-c gramme.yaml] [--section.key VALUE ...]
@@ -160,6 +163,7 @@ public final class Main {
         List<String> remaining = new ArrayList<>(arguments);
         String subcommand = remaining.isEmpty() ? "" : remaining.remove(0);
         boolean showOrigin = remaining.remove(SHOW_ORIGIN);
+        boolean beforeStart = remaining.remove(BEFORE_START);
         if (!subcommand.equals("check") && !subcommand.equals("print")) {
             return usage("'config " + subcommand + "' is neither 'config check' nor 'config print'");
         }
@@ -179,6 +183,8 @@ public final class Main {
             checks.warnings().forEach(warning -> System.err.println("warning: " + warning));
             if (!checks.errors().isEmpty()) {
                 System.err.println(ConfigError.formatAll(checks.errors()));
+                return FAILED;
+            } else if (beforeStart && !checks.warnings().isEmpty()) {
                 return FAILED;
             }
         }
