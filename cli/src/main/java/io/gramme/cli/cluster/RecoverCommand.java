@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.ClusterStatus;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
@@ -46,7 +47,7 @@ final class RecoverCommand implements Callable<Integer> {
             paramLabel = "NODE",
             split = ",",
             description =
-                    "The permanently lost nodes. Omit it only if cluster status reports that strong keys wait for a recovery although their owners are up.")
+                    "The permanently lost nodes. Omit it only if cluster status reports a ring-conflict, or that strong keys wait for a recovery although their owners are up.")
     List<String> lostNodes = List.of();
 
     @Option(
@@ -66,12 +67,7 @@ final class RecoverCommand implements Callable<Integer> {
         if (lostRegion != null) {
             return dropLostRegion(lostRegion);
         }
-        if (lostNodes.isEmpty() && !AdminClient.of(cli).fetchStatus().hasStrongKeys()) {
-            throw CommandFailure.usage(
-                    "--lost is required, because the cluster has no strong keys to recover",
-                    "name the permanently lost nodes: gramme cluster recover --lost NODE,NODE");
-        }
-        cli.console().warn(lostNodes.isEmpty() ? STRONG_RISK_WARNING : RISK_WARNING);
+        cli.console().warn(lostNodes.isEmpty() ? riskWithoutLostNodes() : RISK_WARNING);
         if (!cli.yes) {
             throw CommandFailure.usage("to recover anyway, confirm with --yes");
         }
@@ -86,6 +82,19 @@ final class RecoverCommand implements Callable<Integer> {
                                 : "gramme plan replace " + lostNodes.get(0) + " NEW, or gramme plan leave "
                                         + lostNodes.get(0) + ", unless the node or its region is already leaving");
         return ExitCodes.OK;
+    }
+
+    private String riskWithoutLostNodes() {
+        ClusterStatus status = AdminClient.of(cli).fetchStatus();
+        if (status.problems().stream().anyMatch(problem -> problem.reason().equals("ring-conflict"))) {
+            return "all nodes will adopt the ring of " + status.node() + ", and the other ring's changes are discarded,"
+                    + " including acknowledged changes of strong keys and locks. Run it once, on one node";
+        } else if (status.hasStrongKeys()) {
+            return STRONG_RISK_WARNING;
+        }
+        throw CommandFailure.usage(
+                "--lost is required, because the cluster has no strong keys to recover",
+                "name the permanently lost nodes: gramme cluster recover --lost NODE,NODE");
     }
 
     private int dropLostRegion(String region) {

@@ -4,7 +4,10 @@ import java.time.Duration;
 
 /** An alarm that needs an operator, so the node's status repeats it until it is resolved or expires. */
 public enum NodeWarning {
-    RING_CONFLICT("ring-conflict", false, "compare gramme cluster ring on all nodes, then run gramme cluster recover"),
+    RING_CONFLICT(
+            "ring-conflict",
+            false,
+            "compare gramme cluster ring on all nodes, then run gramme cluster recover once, with --admin of a node whose ring you keep"),
     RELOAD_FAILED("reload-failed", false, "gramme config check -c FILE on its machine, then send SIGHUP again"),
     LOG_FILE("log-file", false, "make log.file writable, then send SIGHUP again"),
     WRONG_REGION("wrong-region", false, "correct node.region, then gramme node restart on its machine"),

@@ -30,9 +30,9 @@ import java.util.stream.Collectors;
  * the majority of its owners, if a leaving region, a restored node or an unreadable record may wait for them, or if strong keys are enabled,
  * whose owners wait for every other owner that is not declared lost.
  *
- * <p>Without lost members, it only unblocks the owners that report that they are waiting for a recovery. A whole region
- * is dropped here only if the voters have no majority without it; otherwise a plan does that. Confined to the control
- * loop.
+ * <p>Without lost members, it only ends a conflict of two rings in favour of this node's, or unblocks the owners that
+ * report that they are waiting for a recovery. A whole region is dropped here only if the voters have no majority
+ * without it; otherwise a plan does that. Confined to the control loop.
  */
 final class ClusterRecovery {
     /** How often to wait for an unseen survivor, or for a newer ring, which is fetched once a second. */
@@ -161,7 +161,7 @@ final class ClusterRecovery {
             lost.add(member.index());
         }
         Consumer<PlanResult> onDecided = withRiskReport(ring, lost, onResult);
-        if (!lost.isEmpty()) {
+        if (!lost.isEmpty() || proposer.ringStore().hasConflictingRings()) {
             declareLost(ring, lost, onDecided);
         } else if (proposer.membersReporting(Condition.STRONG_NEEDS_RECOVERY).isEmpty()) {
             onResult.accept(new PlanResult.Refused(
@@ -175,8 +175,11 @@ final class ClusterRecovery {
     }
 
     private void declareLost(Ring ring, Set<Integer> lost, Consumer<PlanResult> onResult) {
-        ChangeResult change =
-                Recovery.recover(ring, lost, proposer.abstainingVoters(ring), proposer.unavailableMembers(ring));
+        // A conflict suspends all votes, and only a higher term ends it.
+        Set<Integer> abstaining = proposer.ringStore().hasConflictingRings()
+                ? new TreeSet<>(ring.voters().nodes())
+                : proposer.abstainingVoters(ring);
+        ChangeResult change = Recovery.recover(ring, lost, abstaining, proposer.unavailableMembers(ring));
         if (change instanceof ChangeResult.Changed changed) {
             List<String> alive = memberNames(ring, lost, liveness -> liveness == Liveness.ALIVE);
             if (alive.isEmpty()) {

@@ -232,4 +232,9 @@ public final class PlanService {
         return new ClusterRecovery(
                 proposer, timers, deadline, (change, onDecided) -> decide(change, deadline, onDecided, MAX_RETRIES));
     }
+
+    /** Whether two different rings with the same epoch were seen, which only a recovery resolves. */
+    public boolean hasConflictingRings() {
+        return proposer.ringStore().hasConflictingRings();
+    }
 }

@@ -215,7 +215,7 @@ public final class RingStore {
                     "two rings of epoch " + epoch + " exist, with hashes " + Long.toHexString(current.hash()) + " and "
                             + Long.toHexString(hash)
                             + "; this node has suspended ring changes; compare `gramme cluster ring` on all"
-                            + " nodes, then run `gramme cluster recover`");
+                            + " nodes, then run `gramme cluster recover` on one node whose ring you keep");
         }
     }
 

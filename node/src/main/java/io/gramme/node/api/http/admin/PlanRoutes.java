@@ -182,7 +182,7 @@ public final class PlanRoutes implements AdminRoutes {
             json.path("lost").forEach(name -> lost.add(name.asText()));
             // A misspelt list must not be taken for a recovery without lost members.
             boolean wellFormed = json.isEmpty() || json.path("lost").isArray();
-            if (lost.isEmpty() && !(wellFormed && hasStrongKeys())) {
+            if (lost.isEmpty() && !(wellFormed && (hasStrongKeys() || plans.hasConflictingRings()))) {
                 exchange.problem(
                         Problem.invalidParameter("the body must list the lost nodes: {\"lost\": [\"n1\", ...]}"));
             } else {
