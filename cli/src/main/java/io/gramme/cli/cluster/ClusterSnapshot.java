@@ -119,11 +119,21 @@ final class ClusterSnapshot {
             part.problem = "the node is " + (member.state().equals("left") ? "stopped" : member.state());
             return;
         }
+        warnOfUnreadableRecords(cli, member);
         runRecordingFailure(part, () -> {
             AdminClient node = admin.connectTo(member);
             part.admin = node;
             part.accepted = node.post(ROUTE, Json.object().put("name", name)).orFail();
         });
+    }
+
+    /** A part links the node's files without reading them, so it lacks whatever the node cannot read. */
+    static void warnOfUnreadableRecords(CliContext cli, Member member) {
+        member.conditions().stream()
+                .filter(List.of("failing-keys", "untrusted")::contains)
+                .forEach(condition -> cli.console()
+                        .warn(member.name() + " reports " + condition + ", so its part may lack records; keep your"
+                                + " older snapshots, and see gramme cluster status"));
     }
 
     private static void runRecordingFailure(Part part, Runnable step) {

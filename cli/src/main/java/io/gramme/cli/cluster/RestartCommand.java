@@ -68,6 +68,12 @@ final class RestartCommand implements Callable<Integer> {
         RestartStatusPoller poller = new RestartStatusPoller(cli);
         List<RestartStatus> statuses = poller.poll();
         RestartPlan plan = RestartPlan.of(statuses, onlyNodes, since == null ? 0 : parseSeconds(since));
+        if (onlyNodes.isEmpty()) {
+            poller.unjoined()
+                    .forEach(spare -> cli.console()
+                            .warn(spare.name()
+                                    + " has not joined the ring and is not restarted; restart it on its machine"));
+        }
         if (dryRun || plan.toRestart().isEmpty()) {
             cli.console().document(document(plan, template), () -> formatPlan(plan, template));
             return ExitCodes.OK;

@@ -3,6 +3,7 @@ package io.gramme.cli.cluster;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.ClusterStatus;
 import io.gramme.cli.api.Member;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.command.CommandFailure;
@@ -20,6 +21,7 @@ final class RestartStatusPoller {
 
     private final CliContext cli;
     private final NodeHttp http;
+    private List<Member> unjoined = List.of();
 
     RestartStatusPoller(CliContext cli) {
         this.cli = cli;
@@ -39,9 +41,16 @@ final class RestartStatusPoller {
         }
     }
 
+    /** The spares and other nodes outside the ring, which the last poll has omitted. */
+    List<Member> unjoined() {
+        return unjoined;
+    }
+
     private List<RestartStatus> pollOnce() {
         AdminClient admin = AdminClient.of(cli, http, null);
-        return Member.sortedByName(admin.fetchStatus().members()).stream()
+        ClusterStatus status = admin.fetchStatus();
+        unjoined = status.unjoined();
+        return Member.sortedByName(status.members()).stream()
                 .map(member -> statusOf(admin, member))
                 .toList();
     }

@@ -3,7 +3,9 @@ package io.gramme.cli.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.Member;
 import io.gramme.cli.api.NodeTask;
 import io.gramme.cli.api.Task;
 import io.gramme.cli.command.CommandFailure;
@@ -99,8 +101,10 @@ public final class SnapshotCommand {
             body.put("name", name);
         }
         TextTable table = new TextTable("NODE", "STATE", "SNAPSHOT");
-        for (LiveMember member : LiveMember.all(cli, node)) {
-            Task task = NodeTask.run(cli, member.admin(), ClusterSnapshot.ROUTE, body);
+        AdminClient admin = AdminClient.of(cli, node);
+        for (Member member : LiveMember.select(cli, admin, node)) {
+            ClusterSnapshot.warnOfUnreadableRecords(cli, member);
+            Task task = NodeTask.run(cli, admin.connectTo(member), ClusterSnapshot.ROUTE, body);
             snapshots.add(task.document().put("node", member.name()));
             table.row(member.name(), task.state().isEmpty() ? "done" : task.state(), ClusterSnapshot.location(task));
         }

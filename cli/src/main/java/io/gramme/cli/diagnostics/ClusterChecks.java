@@ -53,10 +53,7 @@ public final class ClusterChecks {
                                         "node " + name,
                                         "not ready, waiting for: " + AdminClient.describeUnmetConditions(readiness),
                                         ""));
-                String version = node.get("/version").json().path("version").asText();
-                nodesByVersion
-                        .computeIfAbsent(version, newVersion -> new ArrayList<>())
-                        .add(name);
+                addVersion(name, node, nodesByVersion);
                 ClusterStatus view = node.fetchStatus();
                 if (!view.clusterName().isEmpty()) {
                     nodesByClusterName
@@ -75,7 +72,7 @@ public final class ClusterChecks {
                 findings.add(unreachable(member, failure));
             }
         }
-        findings.addAll(checkUnjoined(cluster, settings, nodesByProblem));
+        findings.addAll(checkUnjoined(cluster, settings, nodesByProblem, nodesByVersion));
         findings.addAll(checkHealth(nodesByProblem));
         findings.addAll(settings.findings());
         findings.add(checkClusterNames(nodesByClusterName));
@@ -88,11 +85,15 @@ public final class ClusterChecks {
 
     /** Spares and other nodes that have not joined the ring serve clients too, with their own settings. */
     private List<Finding> checkUnjoined(
-            ClusterStatus cluster, SettingsComparison settings, Map<String, List<String>> nodesByProblem) {
+            ClusterStatus cluster,
+            SettingsComparison settings,
+            Map<String, List<String>> nodesByProblem,
+            Map<String, List<String>> nodesByVersion) {
         List<Finding> findings = new ArrayList<>();
         for (Member member : cluster.unjoined().stream().filter(Member::isAlive).toList()) {
             try {
                 AdminClient node = admin.connectTo(member);
+                addVersion(member.name(), node, nodesByVersion);
                 settings.add(member.name(), node, node.get("/v1/admin/config"));
                 addProblems(member.name(), node.fetchStatus(), nodesByProblem);
             } catch (CommandFailure failure) {
@@ -100,6 +101,11 @@ public final class ClusterChecks {
             }
         }
         return findings;
+    }
+
+    private static void addVersion(String name, AdminClient node, Map<String, List<String>> nodesByVersion) {
+        String version = node.get("/version").json().path("version").asText();
+        nodesByVersion.computeIfAbsent(version, newVersion -> new ArrayList<>()).add(name);
     }
 
     private static void addProblems(String name, ClusterStatus view, Map<String, List<String>> nodesByProblem) {
