@@ -63,7 +63,9 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Checks the file and shows its first records. Contacts no node.")
     boolean dryRun;
 
-    @Option(names = "--skip-existing", description = "Skips keys that already have a value (best effort).")
+    @Option(
+            names = "--skip-existing",
+            description = "Skips keys that already have a value (best effort), unless they only lack some siblings.")
     boolean skipExisting;
 
     @Option(

@@ -47,7 +47,7 @@ final class ImportRequests {
     private final List<NodeWindow> windows;
 
     private final AtomicInteger nextNode = new AtomicInteger();
-    private final Map<String, Optional<String>> siblingsSettings = new HashMap<>();
+    private final Map<String, Optional<JsonNode>> settingsByBucket = new HashMap<>();
 
     ImportRequests(GrammeClient client, CliContext cli, JsonNode ring, int maxInFlight) {
         Duration timeout = cli.timeoutOr(DEFAULT_TIMEOUT);
@@ -59,15 +59,17 @@ final class ImportRequests {
                 .toList();
     }
 
-    /**
-     * The bucket's setting {@code siblings}, or an empty string; absent if the token may not read it. Only the command's
-     * thread calls it.
-     */
-    Optional<String> siblingsSetting(String bucket) {
-        if (siblingsSettings.size() > MAX_CACHED_BUCKETS) {
-            siblingsSettings.clear();
+    /** The bucket's settings; absent if the token may not read them. Only the command's thread calls it. */
+    Optional<JsonNode> settings(String bucket) {
+        if (settingsByBucket.size() > MAX_CACHED_BUCKETS) {
+            settingsByBucket.clear();
         }
-        return siblingsSettings.computeIfAbsent(bucket, this::readSiblingsSetting);
+        return settingsByBucket.computeIfAbsent(bucket, this::readSettings);
+    }
+
+    /** The member {@code siblings} of the {@link #settings}, or an empty string. */
+    Optional<String> siblingsSetting(String bucket) {
+        return settings(bucket).map(DocumentSupport::siblingsSetting);
     }
 
     /** The parameter {@code timeout} of a write, or {@code null} for the node's default. */
@@ -76,11 +78,11 @@ final class ImportRequests {
         return timeoutParameter;
     }
 
-    private Optional<String> readSiblingsSetting(String bucket) {
+    private Optional<JsonNode> readSettings(String bucket) {
         try {
             CliRequest request = CliRequest.get(DocumentSupport.settingsPath(bucket));
             CliResponse response = read(new KeyName(bucket, "", null, false), request);
-            return Optional.of(DocumentSupport.siblingsSetting(response.storedJson()));
+            return Optional.of(response.storedJson());
         } catch (CommandFailure failure) {
             if (failure.exitCode() == ExitCodes.AUTH) {
                 return Optional.empty();

@@ -13,10 +13,10 @@ import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
-import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -64,8 +64,11 @@ final class ImportRun {
         this.maxInFlight = maxInFlight;
         this.recordPermits = new Semaphore(maxInFlight);
         Properties saved = checkpoint.load();
+        // The checkpoints of release 0.7.0 have no start time.
         this.resumption = new ImportWrites.Resumption(
-                saved.getProperty("run", UUID.randomUUID().toString()),
+                saved.isEmpty()
+                        ? Instant.now()
+                        : Instant.ofEpochMilli(Long.parseLong(saved.getProperty("started", "0"))),
                 Long.parseLong(saved.getProperty("records", "0")));
         if (resumption.savedRecords() > 0) {
             console.note("resuming after line " + saved.getProperty("line") + ", and checking the earlier ones");
@@ -104,6 +107,10 @@ final class ImportRun {
                         + " that field");
             }
             saveCheckpoint();
+        }
+        if (writes.failedToCompare) {
+            // A resumed run would assume that the import has written that key.
+            checkpoint.delete();
         }
         throwFirstFailure();
         checkpoint.delete();
@@ -249,7 +256,7 @@ final class ImportRun {
         long line = completed.offset();
         if (records > resumption.savedRecords() && firstRejection.get() == null) {
             Properties properties = new Properties();
-            properties.setProperty("run", resumption.firstRunId());
+            properties.setProperty("started", Long.toString(resumption.started().toEpochMilli()));
             properties.setProperty("records", Long.toString(records));
             properties.setProperty("line", Long.toString(line));
             checkpoint.save(properties);

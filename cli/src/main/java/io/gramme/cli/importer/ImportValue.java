@@ -155,6 +155,21 @@ record ImportValue(
                 : Math.max(1, Duration.between(Instant.now(), expires).toMillis()) + "ms";
     }
 
+    /**
+     * Whether the value would expire after a time, or never.
+     *
+     * @param writeTime when a TTL begins
+     * @param bucketTtl applies if the value has no expiry of its own
+     */
+    boolean outlives(Instant time, Instant writeTime, @Nullable String bucketTtl) {
+        if (expires != null) {
+            return expires.isAfter(time);
+        }
+        String lifetime = ttl == null ? bucketTtl : ttl;
+        return lifetime == null
+                || writeTime.plusMillis(Units.parseMillis(lifetime)).isAfter(time);
+    }
+
     /** Adds the value to a batch's put. */
     void addTo(ObjectNode put) {
         put.put("base64", bytes).put("contentType", contentType == null ? "" : contentType);

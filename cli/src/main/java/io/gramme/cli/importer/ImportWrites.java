@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,10 +51,10 @@ final class ImportWrites {
     /**
      * What a run inherits from an interrupted one.
      *
-     * @param firstRunId identifies the first run, or this one if there was none
+     * @param started when the first run began, or this one if there was none
      * @param savedRecords the number of records that the checkpoint covers
      */
-    record Resumption(String firstRunId, long savedRecords) {}
+    record Resumption(Instant started, long savedRecords) {}
 
     /**
      * The options that affect writes.
@@ -118,8 +119,10 @@ final class ImportWrites {
         private final List<ValueWithId> values;
         private final Target target;
 
-        /** Whether an earlier run has stored the line, but the token cannot read it back. */
-        private final boolean isUnreadable;
+        private final boolean canRead;
+
+        /** The TTL that the bucket gives to a value without one. */
+        private final @Nullable String bucketTtl;
 
         private Batched batched = Batched.NOTHING;
 
@@ -131,8 +134,40 @@ final class ImportWrites {
             this.entry = entry;
             this.target = unexpired.isEmpty() ? Target.SIBLINGS : targetOf(entry.content());
             this.values = target == Target.LAST_WRITER ? newest(unexpired) : unexpired;
-            this.readsFirst = isSaved(entry) && canRead(entry);
-            this.isUnreadable = isSaved(entry) && !readsFirst;
+            // A bucket's settings need the same permission as its keys.
+            Optional<JsonNode> bucket = requests.settings(entry.content().name().bucket());
+            this.canRead = bucket.isPresent();
+            this.bucketTtl = bucket.map(json -> json.path("ttl").textValue()).orElse(null);
+            this.readsFirst = isSaved() && canRead;
+        }
+
+        /** Whether the checkpoint covers the line. */
+        private boolean isSaved() {
+            return entry.number() <= settings.resumption().savedRecords();
+        }
+
+        /** Whether a stored sibling expires earlier than the line's values would. */
+        private boolean expiresEarly(JsonNode stored) {
+            Instant writeTime = isSaved() ? settings.resumption().started() : Instant.now();
+            return timesOf(stored, "expires")
+                    .anyMatch(time ->
+                            values.stream().allMatch(value -> value.value().outlives(time, writeTime, bucketTtl)));
+        }
+
+        /** Whether a stored value must be overwritten even if it is equal, so that the line does not expire early. */
+        private boolean needsRenewal(JsonNode stored) {
+            boolean mayOverwrite = target == Target.LAST_WRITER
+                    ? !settings.skipExisting()
+                    : target != Target.SIBLINGS && settings.replace();
+            return mayOverwrite && expiresEarly(stored);
+        }
+
+        /** Whether an lww bucket holds a later write than that of an interrupted run. An older one shows a loss. */
+        private boolean isSuperseded(JsonNode stored) {
+            return target == Target.LAST_WRITER
+                    && isSaved()
+                    && timesOf(stored, "lastModified")
+                            .anyMatch(settings.resumption().started()::isBefore);
         }
 
         int bytes() {
@@ -187,8 +222,9 @@ final class ImportWrites {
         private boolean onRead(JsonNode stored) {
             readsFirst = false;
             List<JsonNode> others = new ArrayList<>(Json.list(stored.path("siblings"), sibling -> sibling));
-            boolean isHeld =
-                    missing(target, values, others).isEmpty() && (target == Target.SIBLINGS || others.isEmpty());
+            boolean isHeld = missing(target, values, others).isEmpty()
+                    && (target == Target.SIBLINGS || others.isEmpty())
+                    && !needsRenewal(stored);
             importedEarlier.addAndGet(isHeld ? 1 : 0);
             return isHeld;
         }
@@ -208,6 +244,11 @@ final class ImportWrites {
     private final String runId = UUID.randomUUID().toString();
     private final AtomicBoolean warnedOfToken = new AtomicBoolean();
     private final AtomicBoolean warnedOfSiblings = new AtomicBoolean();
+    private final AtomicBoolean warnedOfNewerValues = new AtomicBoolean();
+
+    /** Whether the run has failed at an existing key, because the token cannot read it. */
+    volatile boolean failedToCompare;
+
     final AtomicLong written = new AtomicLong();
     final AtomicLong skipped = new AtomicLong();
 
@@ -233,19 +274,16 @@ final class ImportWrites {
         return new Line(entry);
     }
 
-    private boolean isSaved(ImportPlan.Entry entry) {
-        return entry.number() <= settings.resumption().savedRecords();
-    }
-
-    /** A bucket's settings need the same permission as its keys. */
-    private boolean canRead(ImportPlan.Entry entry) {
-        return requests.siblingsSetting(entry.content().name().bucket()).isPresent();
+    private static Stream<Instant> timesOf(JsonNode stored, String field) {
+        return stored.path("siblings")
+                .valueStream()
+                .filter(sibling -> sibling.hasNonNull(field))
+                .map(sibling -> Instant.parse(sibling.path(field).asText()));
     }
 
     /**
      * Each run has new request ids, because a node acknowledges a repeated one even if the value has been deleted.
-     * Instead, the import recognizes its earlier writes by reading them. Only a token that cannot read needs the earlier
-     * ids, for the writes that were in flight. A strong key never gets them, because it stores rejections by request id.
+     * Instead, the import recognizes its earlier writes by reading them, or at least by the existence of their keys.
      */
     private List<ValueWithId> unexpired(ImportPlan.Entry entry) {
         Instant now = Instant.now();
@@ -254,11 +292,8 @@ final class ImportWrites {
         ImportLine line = entry.content();
         boolean isMerged =
                 !line.name().strong() && (line.document() || line.values().size() > 1);
-        String run = line.name().strong() || isSaved(entry) || canRead(entry)
-                ? runId
-                : settings.resumption().firstRunId();
         for (ImportValue value : entry.content().values()) {
-            String idSource = run + "\n" + entry.number() + "\n" + ordinal++;
+            String idSource = runId + "\n" + entry.number() + "\n" + ordinal++;
             UUID id = UUID.nameUUIDFromBytes(idSource.getBytes(StandardCharsets.UTF_8));
             if (value.expires() == null || value.expires().isAfter(now)) {
                 unexpired.add(new ValueWithId(value, id.toString(), isMerged));
@@ -316,18 +351,33 @@ final class ImportWrites {
                 batched == Batched.KEY_EXISTS ? null : put(name, values.get(0), IF_ABSENT, batched == Batched.UNKNOWN);
         if (first != null && first.status() != ImportRequests.HTTP_PRECONDITION_FAILED) {
             requireStored(first);
-            completeNewKey(name, values, first.header(CONTEXT));
-        } else if (line.isUnreadable) {
-            if (!warnedOfToken.getAndSet(true)) {
-                console.warn(
-                        "the token cannot read, so the import assumes that its earlier keys still have their values");
-            }
-            importedEarlier.incrementAndGet();
-        } else if (settings.skipExisting()) {
+            boolean rewroteFirst = complete(line, values.subList(1, values.size()), first.header(CONTEXT));
+            written.addAndGet(rewroteFirst ? -1 : 0);
+        } else if (!line.canRead && settings.resumption().savedRecords() > 0) {
+            assumeImported(line);
+        } else if (settings.skipExisting() && (values.size() == 1 || !line.canRead)) {
             skipped.addAndGet(values.size());
         } else {
-            writeMissing(name, target, values, read(name));
+            if (!line.canRead) {
+                failedToCompare = true;
+            }
+            writeMissing(line, read(name));
         }
+    }
+
+    /** Passes an existing key that a resumed run cannot read. The earlier run also wrote beyond its checkpoint. */
+    private void assumeImported(Line line) {
+        if (!line.isSaved() && line.values.size() > 1) {
+            throw new RejectedRecord(
+                    ExitCodes.CONFLICT,
+                    "the interrupted import may have written only some of the key's siblings, and the token cannot read"
+                            + " them",
+                    "run the same command with a token that can read");
+        }
+        if (!warnedOfToken.getAndSet(true)) {
+            console.warn("the token cannot read, so the import assumes that existing keys have the file's values");
+        }
+        importedEarlier.incrementAndGet();
     }
 
     /** The key's siblings and context; empty if it has no value. */
@@ -338,37 +388,69 @@ final class ImportWrites {
     }
 
     /**
-     * Adds the other siblings to a key that the first one created. If the bucket requires a context, all siblings are
-     * written with that of the first write, which covers no other value, so they replace only it.
+     * Adds the missing siblings to a key that has only values of the line. If the bucket requires a context, all
+     * siblings are written with that of the stored values, so they replace only those.
+     *
+     * @return whether the stored values were written again
      */
-    private void completeNewKey(KeyName name, List<ValueWithId> values, @Nullable String context) {
-        if (values.size() == 1) {
-            return;
+    private boolean complete(Line line, List<ValueWithId> missing, @Nullable String context) {
+        if (missing.isEmpty()) {
+            return false;
         }
-        CliResponse second = put(name, values.get(1), Map.of());
-        if (second.status() != ImportRequests.HTTP_PRECONDITION_REQUIRED || context == null) {
-            requireStored(second);
-            writeSiblings(name, values.subList(2, values.size()), Map.of());
-        } else {
-            written.decrementAndGet();
-            writeSiblings(name, values.stream().map(ValueWithId::withNewId).toList(), Map.of(CONTEXT, context));
+        KeyName name = line.entry.content().name();
+        CliResponse first = put(name, missing.get(0), Map.of());
+        if (first.status() != ImportRequests.HTTP_PRECONDITION_REQUIRED || context == null) {
+            requireStored(first);
+            writeSiblings(name, missing.subList(1, missing.size()), Map.of());
+            return false;
         }
+        writeSiblings(name, line.values.stream().map(ValueWithId::withNewId).toList(), Map.of(CONTEXT, context));
+        return true;
     }
 
     /** Writes the values that an existing key does not have yet. */
-    private void writeMissing(KeyName name, Target target, List<ValueWithId> desired, JsonNode stored) {
+    private void writeMissing(Line line, JsonNode stored) {
+        KeyName name = line.entry.content().name();
         List<JsonNode> others = new ArrayList<>(Json.list(stored.path("siblings"), sibling -> sibling));
-        List<ValueWithId> missing = missing(target, desired, others);
-        if (target == Target.SIBLINGS || (missing.isEmpty() && others.isEmpty())) {
-            if (settings.replace() && !others.isEmpty() && !warnedOfSiblings.getAndSet(true)) {
+        List<ValueWithId> missing = missing(line.target, line.values, others);
+        int heldCount = line.values.size() - missing.size();
+        if (line.target == Target.SIBLINGS) {
+            if (settings.replace()
+                    && (!others.isEmpty() || line.expiresEarly(stored))
+                    && !warnedOfSiblings.getAndSet(true)) {
                 console.warn("--replace does not apply to the plain keys and items of an export, so keys such as "
-                        + InputErrors.quote(name.toString()) + " keep their other values as siblings; for only the"
-                        + " exported values, import into an empty bucket");
+                        + InputErrors.quote(name.toString()) + " keep their stored values, with their expiry, as"
+                        + " siblings; for only the exported values, import into an empty bucket");
             }
-            skipped.addAndGet(desired.size() - missing.size());
-            writeSiblings(name, missing, Map.of());
-            return;
+            if (others.isEmpty()) {
+                boolean rewroteAll =
+                        complete(line, missing, stored.path("context").textValue());
+                skipped.addAndGet(rewroteAll ? 0 : heldCount);
+            } else if (settings.skipExisting()) {
+                skipped.addAndGet(line.values.size());
+            } else {
+                skipped.addAndGet(heldCount);
+                writeSiblings(name, missing, Map.of());
+            }
+        } else if (missing.isEmpty() && others.isEmpty() && !line.needsRenewal(stored)) {
+            skipped.addAndGet(heldCount);
+        } else if (!settings.replace() && line.isSuperseded(stored)) {
+            if (!warnedOfNewerValues.getAndSet(true)) {
+                console.warn(
+                        "keys such as " + InputErrors.quote(name.toString()) + " have changed since the interrupted"
+                                + " import wrote them, and keep their newer values; --replace overwrites them");
+            }
+            skipped.addAndGet(line.values.size());
+        } else {
+            overwrite(line, stored, missing.isEmpty());
+            replaced.addAndGet(others.isEmpty() ? 0 : 1);
         }
+    }
+
+    /** @param hasValue whether the key already has the line's value */
+    private void overwrite(Line line, JsonNode stored, boolean hasValue) {
+        KeyName name = line.entry.content().name();
+        Target target = line.target;
         if (target.conflictSubject != null && !settings.replace()) {
             throw new CommandFailure(
                     ExitCodes.CONFLICT,
@@ -377,17 +459,17 @@ final class ImportWrites {
                             + " keys, --skip-existing discards the file's value, and --replace overwrites the whole"
                             + " stored value, including its expiry and fields that the file lacks");
         }
-        boolean withContext = settings.replace() && (target == Target.RECORD || target == Target.LAST_WRITER);
+        boolean withContext =
+                (settings.replace() || hasValue) && (target == Target.RECORD || target == Target.LAST_WRITER);
         Map<String, String> context = stored.hasNonNull("context")
                 ? Map.of(CONTEXT, stored.path("context").asText())
                 : Map.of();
         // A context fails if a counter has changed since the read, so a document gets one only if that is required.
-        CliResponse response = put(name, desired.get(0).withNewId(), withContext ? context : Map.of());
+        CliResponse response = put(name, line.values.get(0).withNewId(), withContext ? context : Map.of());
         if (target == Target.DOCUMENT && response.status() == ImportRequests.HTTP_PRECONDITION_REQUIRED) {
-            response = put(name, desired.get(0).withNewId(), context);
+            response = put(name, line.values.get(0).withNewId(), context);
         }
         requireStored(response);
-        replaced.addAndGet(others.isEmpty() ? 0 : 1);
     }
 
     /** Returns the desired values that are not stored, and removes the matches from {@code existing}. */

@@ -297,9 +297,10 @@ class ImportOutcomesIT {
         assertThat(resumed.out()).startsWith(summary);
         List<String> ids =
                 puts().stream().map(put -> put.headers().get("Idempotency-Key")).toList();
-        assertThat(ids).hasSize(4);
-        assertThat(ids.get(2)).as("a node would acknowledge the first id").isNotEqualTo(ids.get(0));
-        assertThat(ids.get(3)).as("this write may have been applied").isEqualTo(ids.get(1));
+        assertThat(ids)
+                .as("a node acknowledges a repeated id even if the value has been deleted")
+                .hasSize(4)
+                .doesNotHaveDuplicates();
     }
 
     @Test
