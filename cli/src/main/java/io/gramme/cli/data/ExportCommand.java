@@ -23,6 +23,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -43,8 +45,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Exports a bucket as NDJSON, with one line per key or item that holds all its siblings.",
             "Includes strong keys, but never locks. Like a list, an export of strong keys is not linearizable.",
-            "To resume an export to a FILE, run the same command again; one with --records starts over. Concurrent"
-                    + " writes may or may not be included."
+            "To resume an export to a FILE, run the same command again within an hour; one with --records starts"
+                    + " over. Concurrent writes may or may not be included."
         })
 public final class ExportCommand implements Callable<Integer> {
     /**
@@ -58,6 +60,9 @@ public final class ExportCommand implements Callable<Integer> {
 
     /** A line from a merge bucket has {@code "document":true}, which release 0.3.0 ignores. */
     public static final String DOCUMENT = "document";
+
+    /** A later run, such as the next one of a nightly job, must not mix the keys of an earlier time into its file. */
+    private static final Duration MAX_RESUME_AGE = Duration.ofHours(1);
 
     private final CliContext cli;
 
@@ -152,26 +157,19 @@ public final class ExportCommand implements Callable<Integer> {
 
     private int exportTo(ExportFile output, boolean compress) throws IOException {
         partialFile = output.partial();
-        Properties saved = checkpoint == null ? new Properties() : checkpoint.load();
-        if (!Files.exists(partialFile)
-                || !ResumeCheckpoint.tailHash(partialFile, countIn(saved, "bytes"))
-                        .equals(saved.getProperty("end"))) {
-            saved.clear();
-        }
         if (Files.exists(output.target()) && !cli.yes) {
             throw new CommandFailure(ExitCodes.ERROR, file + " already exists", "use -y to overwrite it");
         }
-        if (Files.isRegularFile(output.target()) && hasContent(output.target(), compress)) {
+        boolean hasContent = Files.isRegularFile(output.target()) && hasContent(output.target(), compress);
+        // A file that cannot be replaced loses its content before the number of keys is known.
+        if (hasContent && !output.hasPrevious() && !mayHaveKeys(prefix, !onlyStrong, !noItems)) {
             refuseToEmptyFile();
         }
         inspectBucket();
-        if (!saved.isEmpty() && Boolean.parseBoolean(saved.getProperty("withItems")) != withItems) {
-            cli.console()
-                    .note("starting over, because the interrupted export " + (withItems ? "omitted" : "included")
-                            + " items");
-            saved.clear();
-        }
-        String advice = "to " + (checkpoint == null ? "start over" : "resume") + ", run the command again";
+        Properties saved = loadCheckpoint(output.partial());
+        String advice = checkpoint == null
+                ? "to start over, run the command again"
+                : "to resume, run the command again within an hour";
         String warning = "the incomplete export is in " + output.partial() + "; " + advice;
         ShutdownHook hook =
                 new ShutdownHook("report-export", () -> cli.console().warn(warning));
@@ -181,22 +179,48 @@ public final class ExportCommand implements Callable<Integer> {
             export(encoded, saved);
             encoded.flush();
         }
-        if (!fullCoverage && output.hasPrevious()) {
-            cli.console().warn(file + " is unchanged; the incomplete export is in " + output.partial());
-        } else {
-            output.complete();
-        }
         if (checkpoint != null) {
             checkpoint.delete();
         }
+        if (!fullCoverage && output.hasPrevious()) {
+            cli.console().warn(file + " is unchanged; the incomplete export is in " + output.partial());
+            return reportResult();
+        }
+        if (total() == 0 && hasContent && output.hasPrevious()) {
+            try {
+                refuseToEmptyFile();
+            } catch (CommandFailure refusal) {
+                Files.delete(output.partial());
+                throw refusal;
+            }
+        }
+        output.complete();
         return reportResult();
+    }
+
+    /** The checkpoint to resume from; empty to start at the first key. */
+    private Properties loadCheckpoint(Path partial) throws IOException {
+        if (checkpoint == null || !Files.exists(partial)) {
+            return new Properties();
+        }
+        Properties saved = checkpoint.load();
+        if (!ResumeCheckpoint.tailHash(partial, countIn(saved, "bytes")).equals(saved.getProperty("end"))) {
+            return new Properties();
+        }
+        String reason;
+        if (checkpoint.savedAt().plus(MAX_RESUME_AGE).isBefore(Instant.now())) {
+            reason = "stopped over an hour ago, at " + checkpoint.savedAt();
+        } else if (Boolean.parseBoolean(saved.getProperty("withItems")) != withItems) {
+            reason = withItems ? "omitted items" : "included items";
+        } else {
+            return saved;
+        }
+        cli.console().note("starting over, because the interrupted export " + reason);
+        return new Properties();
     }
 
     /** A misspelt name or filter selects nothing, so only an empty bucket with settings replaces a file with nothing. */
     private void refuseToEmptyFile() {
-        if (mayHaveKeys(prefix, !onlyStrong, !noItems)) {
-            return;
-        }
         String filter = (prefix == null ? "" : ShellQuoting.formatOption("--prefix", prefix))
                 + (onlyStrong ? " --strong" : noItems ? " --no-items" : "");
         boolean hasOtherKeys = !filter.isEmpty() && mayHaveKeys(null, true, true);
@@ -209,11 +233,17 @@ public final class ExportCommand implements Callable<Integer> {
         }
     }
 
-    /** @param withOthers whether items and strong keys count */
+    /** @param withOthers whether items and strong keys count; locks never do */
     private boolean mayHaveKeys(@Nullable String keyPrefix, boolean withPlain, boolean withOthers) {
         Predicate<Pager.Scope> mayHaveKeys = scope -> {
-            Pager pager = Pager.ofKeys(cli, bucket, keyPrefix, false, scope);
-            return pager.findsKey() || !pager.isCoverageFull();
+            // Only its value identifies a lock.
+            Pager pager = Pager.ofKeys(cli, bucket, keyPrefix, scope == Pager.Scope.STRONG_IF_SUPPORTED, scope);
+            while (pager.hasNext()) {
+                if (!pager.next().valueStream().allMatch(key -> GetCommand.isLock(key.at("/siblings/0")))) {
+                    return true;
+                }
+            }
+            return !pager.isCoverageFull();
         };
         try {
             boolean hasItems = withOthers && ItemsProbe.supportsItems(cli, bucket);
@@ -303,8 +333,10 @@ public final class ExportCommand implements Callable<Integer> {
         items = countIn(saved, "items");
         strongKeys = countIn(saved, "strongKeys");
         fullCoverage = saved.isEmpty() || Boolean.parseBoolean(saved.getProperty("full"));
-        if (total() > 0) {
-            cli.console().note("resuming after " + describeTotals());
+        if (checkpoint != null && !saved.isEmpty()) {
+            cli.console()
+                    .note("resuming after " + describeTotals() + ", which are as of " + checkpoint.savedAt()
+                            + " or earlier; to start over, delete " + partialFile + " first");
         }
         try (RecordWriter writer = records.isRequested() ? new RecordWriter(records, out, cli.console()) : null) {
             exportScopes(out, writer, saved);

@@ -14,6 +14,8 @@ import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.Properties;
 
@@ -44,6 +46,11 @@ public final class ResumeCheckpoint {
         } catch (CommandFailure unreadable) {
             return new Properties();
         }
+    }
+
+    /** The time of the last {@link #save}, in whole seconds. The checkpoint must exist. */
+    Instant savedAt() throws IOException {
+        return Files.getLastModifiedTime(file).toInstant().truncatedTo(ChronoUnit.SECONDS);
     }
 
     /** Saves a checkpoint. If that fails, the job continues with a warning but cannot be resumed. */

@@ -263,6 +263,30 @@ class RecordExportIT {
     }
 
     @Test
+    void aBucketWithOnlyLocksLeavesTheFileUnchanged() throws IOException {
+        Path file = Files.writeString(dir.resolve("out.ndjson"), "old");
+        givenKeys();
+        String lock = "{`key`:`l`,`siblings`:[{`contentType`:`application/vnd.gramme.lock`,`value`:{}}]}";
+        node.on("GET /v1/strong/b", 200, Map.of(), expand("{`keys`:[" + lock + "]}"));
+
+        Result refused = InProcessCli.run(List.of("export", "b", file.toString(), "-y", "-e", node.address()));
+
+        assertThat(file).hasContent("old");
+        assertThat(refused.code()).isEqualTo(ExitCodes.NOT_FOUND);
+        assertThat(refused.err()).contains("neither keys nor settings");
+        assertThat(dir).isDirectoryNotContaining("glob:**.partial*");
+    }
+
+    @Test
+    void aKeyThatVanishesDuringTheExportLeavesTheFileUnchanged() throws IOException {
+        Path file = Files.writeString(dir.resolve("out.ndjson"), "old");
+        givenKeys("{`key`:`gone`}");
+
+        assertThat(export(file.toString(), "-y").code()).isEqualTo(ExitCodes.NOT_FOUND);
+        assertThat(file).hasContent("old");
+    }
+
+    @Test
     void aPrefixThatMatchesNothingLeavesTheFileUnchanged() throws IOException {
         Path file = Files.writeString(dir.resolve("out.csv"), "old");
         node.on("GET /v1/buckets/b", 200, Map.of(), expand("{`ttl`:`1h`}"));

@@ -13,6 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -24,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the requests of export and import, and resuming after a failure. */
 class TransferIT {
@@ -302,6 +307,21 @@ class TransferIT {
         Files.move(file, dir.resolve("out.ndjson.partial"), StandardCopyOption.REPLACE_EXISTING);
         assertThat(run("export", "b", file.toString())).isZero();
         assertThat(file).isEmptyFile();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"55, 1, 'to start over, delete'", "65, 0, 'starting over, because'"})
+    void anExportResumesOnlyWithinAnHour(int minutes, int keptLines, String note) throws IOException {
+        Path file = failExportOnSecondPage(Map.of());
+        Instant interrupted = Instant.now().minusSeconds(60L * minutes).truncatedTo(ChronoUnit.SECONDS);
+        try (Stream<Path> checkpoints = Files.list(dir.resolve("home/progress"))) {
+            Files.setLastModifiedTime(checkpoints.findFirst().orElseThrow(), FileTime.from(interrupted));
+        }
+
+        assertThat(run("export", "b", file.toString())).isZero();
+
+        assertThat(Files.readAllLines(file)).hasSize(keptLines);
+        assertThat(stderr()).contains(note, interrupted.toString());
     }
 
     @Test
