@@ -47,6 +47,27 @@ class RestorePlanIT extends FakeNodeRestore {
                 .contains("the restore is incomplete");
     }
 
+    /** The second member reports its own limit, or is down. */
+    @ParameterizedTest
+    @CsvSource({"alive, 33554432, replace b/k", "alive, 11000, (11000 bytes)", "dead, 33554432, (17825792 bytes)"})
+    void overwritesAKeyOnlyWithSiblingsThatEveryMemberCanStore(String state, int limit, String expected)
+            throws IOException {
+        String large = sibling("a".repeat(state.equals("dead") ? 9 << 20 : 6_000), BEFORE);
+        backup.commit(BEFORE, event("b", "k", large + "," + large));
+        setLiveKeys("{'key':'k','siblings':[" + sibling("live", ACCIDENT) + "]}");
+        String member = "{'id':'%s','name':'n%1$s','state':'%s','data':'%3$s','admin':'%3$s'}";
+        on(
+                "GET /v1/ring",
+                "{'cluster':'ours','n':1,'rows':[[0]],'members':[%s,%s]}"
+                        .formatted(
+                                member.formatted(1, "alive", node.address()),
+                                member.formatted(2, state, node.address())));
+        on("GET /v1/admin/backup/source", "{'time':" + NOW + ",'maxRecordBytes':33554432}");
+        on("GET /v1/admin/backup/source?node=2", "{'time':" + NOW + ",'maxRecordBytes':" + limit + "}");
+
+        assertThat(restore("b --in-place --dry-run -v --at " + BEFORE).err()).contains(expected);
+    }
+
     @Test
     void listsAllOwnersAndLeavesAnOversizedKeyWhileKeysAreFailing() throws IOException {
         backup.commit(BEFORE, event("b", "k", sibling("old", BEFORE)));

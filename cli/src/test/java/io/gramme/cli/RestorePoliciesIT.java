@@ -121,6 +121,53 @@ class RestorePoliciesIT {
         assertThat(settingsChanges()).noneMatch(change -> change.contains("gone"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"PATCH /v1/buckets/b", "PATCH /v1/buckets/gone", "POST /v1/admin/backup/tokens"})
+    void repeatsAChangeThatTimedOut(String request) {
+        on(request, 504, "{'type':'x/quorum-timeout','outcome':'unknown'}");
+        node.enqueue(request, 200, Map.of(), "{}");
+
+        Result result = restore("--all --tokens");
+
+        assertThat(result.code()).as("%s", result).isZero();
+        assertThat(settingsChanges()).hasSize(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            []              | open closed dropped
+            [{'key':'new'}] | open closed
+            """)
+    void aResumedRunDropsTheBucketThatItHadClosedIfThatIsStillEmpty(String keys, String states) {
+        node.enqueue("PATCH /v1/buckets/gone", 400, Map.of(), "{}");
+        assertThat(restore("--all").code()).isNotZero();
+        on("PATCH /v1/buckets/gone", 200, "{}");
+        on("GET /v1/kv/gone", 200, "{'keys':" + keys + "}");
+        on("GET /v1/buckets/gone", 200, "{'state':'closed'}");
+        node.enqueue("GET /v1/buckets/gone", 200, Map.of(), "{\"state\":\"closed\"}")
+                .enqueue("GET /v1/buckets/gone", 200, Map.of(), "{}");
+        node.requests.clear();
+
+        Result result = restore("--all");
+
+        assertThat(result.code()).as("%s", result).isZero();
+        assertThat(settingsChanges())
+                .filteredOn(change -> change.contains("gone"))
+                .map(change -> change.replaceAll(".*'state':'|'}", ""))
+                .containsExactly(states.split(" "));
+    }
+
+    @Test
+    void aResumedRunSparesABucketThatSomeoneElseHasClosed() {
+        on("GET /v1/buckets/gone", 200, "{'state':'closed'}");
+        on("PATCH /v1/buckets/b", 400, "{}");
+        assertThat(restore("--all").code()).isNotZero();
+        on("PATCH /v1/buckets/b", 200, "{}");
+
+        assertThat(restore("--all").err()).contains("resuming", "stays because it is closed", "bucket drop gone");
+        assertThat(settingsChanges()).noneMatch(change -> change.contains("gone"));
+    }
+
     @Test
     void aRunThatFailedAfterClosingABucketCanBeResumed() {
         on("POST /v1/admin/backup/tokens", 400, "{'type':'x/invalid-parameter'}");

@@ -12,6 +12,7 @@ import io.gramme.cli.api.Await;
 import io.gramme.cli.api.BucketPolicies;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.ConcurrentQueries;
 import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.Member;
@@ -21,6 +22,7 @@ import io.gramme.cli.api.NodeUsage;
 import io.gramme.cli.api.OversizedKeys;
 import io.gramme.cli.api.PrintableName;
 import io.gramme.cli.api.QueryStringBuilder;
+import io.gramme.cli.api.RetryPolicy;
 import io.gramme.cli.api.StrongSupport;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -39,6 +41,7 @@ import java.util.Collections;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +49,11 @@ import org.jspecify.annotations.Nullable;
 final class LiveCluster {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration COVERAGE_TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(5);
     private static final int PAGE_SIZE = 500;
+
+    /** The size of a record that a node can store, whatever its heap is. */
+    private static final long COMMON_RECORD_BYTES = 17 << 20;
 
     private final CliContext cli;
     private final NodeHttp http;
@@ -55,6 +62,7 @@ final class LiveCluster {
     private final BatchNodes batchNodes;
     private volatile long clockOffsetMillis;
     private volatile long maxRecordBytes = 32 << 20;
+    private long sharedRecordBytes;
 
     LiveCluster(CliContext cli) {
         this.cli = cli;
@@ -113,9 +121,31 @@ final class LiveCluster {
         return source;
     }
 
-    /** The size of the largest record, as of the last {@link #source}. */
+    /** The size of the largest record on the contacted node, as of the last {@link #source}. */
     long maxRecordBytes() {
         return maxRecordBytes;
+    }
+
+    /** The size of the largest record that every member can store. The first call queries the members. */
+    synchronized long sharedRecordBytes() {
+        if (sharedRecordBytes == 0) {
+            List<Member> members = Json.list(ring.path("members"), Member::of);
+            sharedRecordBytes =
+                    ConcurrentQueries.queryAll(
+                                    members, MEMBER_TIMEOUT, this::recordBytesOf, silent -> COMMON_RECORD_BYTES)
+                            .stream()
+                            .reduce(maxRecordBytes, Math::min);
+        }
+        return sharedRecordBytes;
+    }
+
+    private long recordBytesOf(Member member) {
+        try {
+            JsonNode source = member.isAlive() ? admin.connectTo(member).fetch(BackupRoutes.SOURCE) : Json.object();
+            return source.path("maxRecordBytes").asLong(COMMON_RECORD_BYTES);
+        } catch (CommandFailure unreachable) {
+            return COMMON_RECORD_BYTES;
+        }
     }
 
     long timeMillis() {
@@ -184,7 +214,7 @@ final class LiveCluster {
     /** Whether a bucket has reached its quota on any member that responds and knows the quota already. */
     boolean isFull(String bucket) {
         List<Member> members = Json.list(ring.path("members"), Member::of);
-        return NodeUsage.collect(admin, members, bucket, Duration.ofSeconds(5)).stream()
+        return NodeUsage.collect(admin, members, bucket, MEMBER_TIMEOUT).stream()
                 .anyMatch(usage -> usage.report().at("/buckets/0/used").asDouble() >= 1);
     }
 
@@ -226,9 +256,8 @@ final class LiveCluster {
     }
 
     void mergeTokens(JsonNode tokens) {
-        JsonNode result = admin.send(CliRequest.json("POST", BackupRoutes.STATUS + "/tokens", tokens))
-                .orFail()
-                .json();
+        CliRequest merge = CliRequest.json("POST", BackupRoutes.STATUS + "/tokens", tokens);
+        JsonNode result = retry(() -> admin.send(merge)).orFail().json();
         cli.console().note("access tokens added: " + result.path("added").size());
         for (JsonNode token : result.path("skipped")) {
             cli.console()
@@ -239,7 +268,12 @@ final class LiveCluster {
     }
 
     private CliResponse send(CliRequest request) {
-        return http.send(cli.baseUris(), request);
+        return retry(() -> http.send(cli.baseUris(), request));
+    }
+
+    /** Changes of settings, indexes and tokens are idempotent, so they are repeated even after an unknown outcome. */
+    private static CliResponse retry(Supplier<CliResponse> request) {
+        return new RetryPolicy().outlastingOverload().send((number, headers) -> request.get());
     }
 
     /** Receives a key with its siblings, context and ETag. */

@@ -55,7 +55,7 @@ final class Restore {
                     shiftMillis,
                     newFence,
                     job.cluster.majority(),
-                    job.cluster.maxRecordBytes());
+                    job.cluster::sharedRecordBytes);
             try (RestorePlan plan = new RestorePlan(rules, job.console)) {
                 if (comparison.savedEntries >= MIN_ENTRIES_TO_OVERLAP && acceptsAnyPlan()) {
                     unplanned = table;
@@ -125,7 +125,7 @@ final class Restore {
                         + report.path("undo").asText());
             }
         }
-        job.settings.executePolicies();
+        job.settings.executePolicies(job.note);
         if (hasFences) {
             job.console.note("waiting until new fencing tokens exceed the restored fences");
             long elapsedMillis = job.cluster.estimateMillis() - writingSinceMillis;

@@ -36,7 +36,9 @@ final class RestoreComparison {
         Set<String> buckets = new TreeSet<>(selected == null ? saved.byBucket().keySet() : Set.of(selected));
         if (job.selection.all) {
             buckets.addAll(savedIndexes.byBucket().keySet());
-            saved.policies().keySet().stream().filter(saved::isDropped).forEach(job.settings::planDrop);
+            saved.policies().keySet().stream()
+                    .filter(saved::isDropped)
+                    .forEach(bucket -> job.settings.planDrop(bucket, job.note));
         }
         Set<String> finished =
                 buckets.stream().filter(bucket -> isFinished(bucket, saved)).collect(Collectors.toSet());

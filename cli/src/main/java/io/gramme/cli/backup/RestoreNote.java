@@ -41,6 +41,10 @@ final class RestoreNote {
 
     final boolean keepsKeys;
     final long firstRunMillis;
+
+    /** The bucket that an earlier run had begun to close and drop, or an empty string. */
+    final String retiringBucket;
+
     private final ResumeCheckpoint checkpoint;
 
     /** @param job has absolute times, so that an old note never changes the meaning of a relative time */
@@ -57,6 +61,7 @@ final class RestoreNote {
         keepsKeys =
                 token == null ? isResuming && Boolean.parseBoolean(saved.getProperty("keepsKeys")) : token.keepsKeys();
         firstRunMillis = isResuming ? startedMillis : nowMillis;
+        retiringBucket = isResuming ? saved.getProperty("retiring", "") : "";
         String earlier = "the restore that began at " + PointInTime.format(startedMillis);
         if (isResuming && !isRecent) {
             console.warn("resuming " + earlier + ", over a day ago; keys that have been deleted or have expired since"
@@ -93,6 +98,14 @@ final class RestoreNote {
         note.setProperty("lastRun", Long.toString(nowMillis));
         note.setProperty("refreshMillis", Long.toString(REFRESH_MILLIS));
         note.setProperty("keepsKeys", Boolean.toString(keepsKeys));
+        note.setProperty("retiring", retiringBucket);
+        checkpoint.save(note);
+    }
+
+    /** Records the {@link #retiringBucket} for the next run. Call it only after {@link #keepSaved} has ended. */
+    void saveRetiring(String bucket) {
+        Properties note = checkpoint.load();
+        note.setProperty("retiring", bucket);
         checkpoint.save(note);
     }
 

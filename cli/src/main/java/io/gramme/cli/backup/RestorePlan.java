@@ -41,6 +41,7 @@ final class RestorePlan implements Closeable {
      * @param shiftMillis moves the saved expiry times to the start of the first run; each write moves them further
      * @param newFence replaces every fence that is not 0, unless it is 0 itself
      * @param majority the owners that must store each write
+     * @param maxRecordBytes the size of a record that every member can store
      */
     record Rules(
             RestoreCommand command,
@@ -52,7 +53,7 @@ final class RestorePlan implements Closeable {
             long shiftMillis,
             long newFence,
             int majority,
-            long maxRecordBytes) {}
+            LongSupplier maxRecordBytes) {}
 
     private final Rules rules;
     private final Console console;
@@ -98,17 +99,17 @@ final class RestorePlan implements Closeable {
         RestoreAction action = rules.later == null
                 ? RestoreAction.decide(saved, mayOverwrite ? null : List.of(), live, false)
                 : rules.later.decide(key, row, saved, live, rules);
-        if (action == RestoreAction.REPLACE && StoredValue.mayExceed(saved, rules.maxRecordBytes)) {
+        if (action == RestoreAction.REPLACE && StoredValue.mayExceed(saved, rules.maxRecordBytes.getAsLong())) {
             // The first write would remove live siblings that the later ones cannot write back.
             oversizedKeys++;
             refuse(
                     key,
-                    "its saved siblings exceed the largest record (" + rules.maxRecordBytes
+                    "its saved siblings exceed the largest record (" + rules.maxRecordBytes.getAsLong()
                             + " bytes), so it is left as it is");
             return;
         }
         boolean overwrites = action == RestoreAction.REPLACE || action == RestoreAction.DELETE;
-        if (overwrites && StoredValue.mayExceed(live, rules.maxRecordBytes)) {
+        if (overwrites && StoredValue.mayExceed(live, rules.maxRecordBytes.getAsLong())) {
             refuse(key, "its live siblings exceed the largest record, so it is left as it is; run gramme resolve");
             return;
         }

@@ -151,10 +151,15 @@ final class SettingsRestore {
     }
 
     /** Plans to retire the name of a dropped bucket, so that the restored tokens cannot fill it again. */
-    void planDrop(String bucket) {
-        if (mayRetire(bucket)) {
+    void planDrop(String bucket, RestoreNote note) {
+        if (isClosedByEarlierRun(bucket, note) || mayRetire(bucket)) {
             drops.add(bucket);
         }
+    }
+
+    private boolean isClosedByEarlierRun(String bucket, RestoreNote note) {
+        return bucket.equals(note.retiringBucket)
+                && BucketPolicies.stateOf(cluster.settings(bucket)).equals(BucketPolicies.CLOSED);
     }
 
     /** A drop cannot be undone, so a bucket to which this cluster has given keys, indexes or settings is spared. */
@@ -164,7 +169,13 @@ final class SettingsRestore {
                 && SavedSettings.policyOf(live).isEmpty()
                 && cluster.indexes(bucket).isEmpty()
                 && !cluster.hasKeys(bucket);
-        if (!isUnused && !BucketPolicies.stateOf(live).equals(BucketPolicies.DROPPED)) {
+        String state = BucketPolicies.stateOf(live);
+        if (state.equals(BucketPolicies.CLOSED)) {
+            console.warn(
+                    "the bucket " + bucket + " had been dropped, but stays because it is closed in this cluster and"
+                            + " may have keys; if nothing needs it, run gramme bucket drop "
+                            + ShellQuoting.quoteIfNeeded(bucket));
+        } else if (!isUnused && !state.equals(BucketPolicies.DROPPED)) {
             console.warn("the bucket " + bucket + " had been dropped, but stays because it has keys, indexes or"
                     + " settings in this cluster; if nothing needs it, close it and run gramme bucket drop");
         }
@@ -206,7 +217,7 @@ final class SettingsRestore {
         changes.forEach(cluster::putSettings);
     }
 
-    void executePolicies() {
+    void executePolicies(RestoreNote note) {
         policies.forEach((target, policy) -> {
             if (!cluster.patchPolicy(target, policy)) {
                 return;
@@ -220,11 +231,26 @@ final class SettingsRestore {
                         + setState(target, BucketPolicies.OPEN));
             }
         });
-        for (String bucket : drops) {
-            // Writing the keys may have taken hours. Only a closed bucket can be dropped.
-            if (mayRetire(bucket) && cluster.patchPolicy(bucket, Json.object().put("state", BucketPolicies.CLOSED))) {
-                cluster.patchPolicy(bucket, Json.object().put("state", BucketPolicies.DROPPED));
+        drops.forEach(bucket -> retire(bucket, note));
+    }
+
+    /**
+     * Checks the bucket again, because writing the keys may have taken hours. Only an open bucket can be listed, and only
+     * a closed one can be dropped.
+     */
+    private void retire(String bucket, RestoreNote note) {
+        boolean isReopened = isClosedByEarlierRun(bucket, note) && changeState(bucket, BucketPolicies.OPEN);
+        if (mayRetire(bucket)) {
+            note.saveRetiring(bucket);
+            if (changeState(bucket, BucketPolicies.CLOSED)) {
+                changeState(bucket, BucketPolicies.DROPPED);
             }
+        } else if (isReopened) {
+            changeState(bucket, BucketPolicies.CLOSED);
         }
+    }
+
+    private boolean changeState(String bucket, String state) {
+        return cluster.patchPolicy(bucket, Json.object().put("state", state));
     }
 }
