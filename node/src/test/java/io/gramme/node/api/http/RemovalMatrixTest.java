@@ -101,6 +101,54 @@ class RemovalMatrixTest {
         volume.client().expect(204, "PUT /v1/kv/other/new value");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"PLAIN", "ONE_COLLECTION"})
+    void deletesNeitherWaitForNorForceAMergeOfRunsThatASnapshotKeeps(Kind kind) {
+        SmallVolume volume = new SmallVolume(kind, true, false);
+        volume.fill(0.42, 24 << 20, false);
+        volume.takeSnapshot();
+        long usedBytes = volume.usedBytes();
+
+        volume.delete(kind == Kind.PLAIN ? 0.25 : 0.1, 4);
+
+        // The markers take up to a tenth of the volume, and the merges that limit the number of runs copy some.
+        assertThat(volume.peakBytes()).isLessThan(usedBytes + SmallVolume.CAPACITY_BYTES / 4);
+        volume.client().expect(204, "PUT /v1/kv/other/new value");
+    }
+
+    @Test
+    void deletesUnderASnapshotLeaveTheRoomToMergeOnceItIsDeleted() {
+        SmallVolume volume = new SmallVolume(Kind.ONE_COLLECTION, true, false);
+        volume.fill(0.7, 14 << 20, false);
+        long bucketBytes = volume.bucketBytes();
+        volume.takeSnapshot();
+
+        Response refusal = volume.deleteUntilRefused();
+        assertThat(refusal.status()).isEqualTo(503);
+        assertThat(refusal.text()).contains("snapshot");
+
+        volume.deleteSnapshot();
+        volume.delete(1, 4);
+        volume.awaitBucketBytes(bucketBytes / 2);
+        volume.awaitPutAccepted();
+    }
+
+    @Test
+    void theDropOfABucketDoesNotFillADiskWhoseRunsASnapshotKeeps() {
+        SmallVolume volume = new SmallVolume(Kind.PLAIN, true, false);
+        volume.fill(1, BUCKET_BYTES, false);
+        long bucketBytes = volume.bucketBytes();
+        volume.takeSnapshot();
+
+        begin(volume, new Cell(Removal.DROP_BUCKET, Kind.PLAIN, true, false, true, false));
+        IntStream.range(0, 60).forEach(second -> volume.run(Duration.ofSeconds(1)));
+        assertThat(volume.peakBytes()).isLessThan(SmallVolume.CAPACITY_BYTES - (2 << 20));
+
+        volume.deleteSnapshot();
+        volume.awaitBucketBytes(bucketBytes / 2);
+        volume.awaitPutAccepted();
+    }
+
     /** Release 0.7.0 kept no room for merges, and another program can take it. */
     @Test
     void aDiskWithoutRoomToMergeACollectionAcceptsPutsAndDeletesUntilItIsFull() {

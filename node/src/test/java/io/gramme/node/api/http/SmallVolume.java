@@ -95,6 +95,10 @@ final class SmallVolume {
         return new SimHttpClient(regions.http.data(0));
     }
 
+    SimHttpClient admin() {
+        return new SimHttpClient(regions.http.admin(0));
+    }
+
     SimFiles disk() {
         return regions.nodes.disk(0);
     }
@@ -207,8 +211,28 @@ final class SmallVolume {
     }
 
     void takeSnapshot() {
-        new SimHttpClient(regions.http.admin(0)).expect(202, "POST /v1/admin/snapshot {\"name\":\"kept\"}");
+        admin().expect(202, "POST /v1/admin/snapshot {\"name\":\"kept\"}");
         regions.run(Duration.ofSeconds(10));
+    }
+
+    void deleteSnapshot() {
+        admin().expect(202, "DELETE /v1/admin/snapshot/kept");
+    }
+
+    /** Deletes keys until one has been refused for ten seconds, and returns that refusal. */
+    Response deleteUntilRefused() {
+        while (true) {
+            String request = "DELETE " + paths.element() + "?force";
+            Response response = client().send(request);
+            for (int retry = 0; retry < 100 && response.status() == 503; retry++) {
+                run(PAUSE);
+                response = client().send(request);
+            }
+            if (response.status() != 204) {
+                return response;
+            }
+            paths.remove();
+        }
     }
 
     void killAndRestart() {

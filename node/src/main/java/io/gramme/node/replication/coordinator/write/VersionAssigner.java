@@ -191,7 +191,8 @@ final class VersionAssigner {
             case OVERLOADED ->
                 Failures.refused(
                         Reason.OVERLOADED,
-                        "too many writes are waiting for the disk; if this persists on a nearly full disk, free some space or drop an index",
+                        "too many writes are waiting for the disk; if this persists on a nearly full disk, delete"
+                                + " snapshots, free other space or drop an index",
                         RETRY_AFTER_MILLIS,
                         route);
             case TOO_LARGE ->

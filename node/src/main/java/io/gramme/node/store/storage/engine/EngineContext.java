@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * The state that an engine's components share. Its mutable state is confined to the background executor, to which the
@@ -260,6 +261,17 @@ final class EngineContext {
     /** The directories of the snapshots that are being written or deleted. Background executor only. */
     Set<String> busySnapshots() {
         return busySnapshots;
+    }
+
+    /** Called when the writing or deletion of a snapshot has ended, however it ended. Background executor only. */
+    void onSnapshotChanged(String directory) {
+        busySnapshots.remove(directory);
+        IntStream.range(0, IndexGroups.COUNT).forEach(this::findLinkedRuns);
+    }
+
+    /** Records the runs of a group that snapshots link to. Blocks on disk I/O. */
+    void findLinkedRuns(int group) {
+        indexSpace.onLinked(group, Snapshot.linkedRunFiles(ports.files(), group));
     }
 
     /** Defers file deletions, for example while a snapshot links files. Background executor only. */

@@ -2,6 +2,7 @@ package io.gramme.node.store.storage.engine;
 
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.store.storage.IndexDamage;
+import io.gramme.node.store.storage.IndexGroup;
 import io.gramme.node.store.storage.RunBuild;
 import io.gramme.node.store.storage.log.DiskSpaceState;
 import io.gramme.node.store.storage.log.LogPosition;
@@ -54,6 +55,7 @@ final class GroupMaintenance {
         this.spilled = !manifestState.runs().equals(group.index().runs());
         this.oldestSegment = context.segments().oldest();
         this.reportedDeltaBytes = group.index().deltaBytes();
+        context.findLinkedRuns(group.number);
         claimSpace();
     }
 
@@ -92,21 +94,39 @@ final class GroupMaintenance {
 
     /**
      * Whether removals that write markers must wait, because these take space until a merge drops them. If so, it
-     * starts the flush or merge that ends the wait. Without room for that merge, they go on until the disk is nearly full.
+     * starts the flush or merge that ends the wait. If that merge has no room, or would free nothing because of a
+     * snapshot, they go on until the disk is nearly full.
+     *
+     * @param isBackground whether the removal is background work, which goes on in the space of deletes too, because it
+     *     may free the disk
      */
-    boolean isBehindWithMarkers() {
+    boolean isBehindWithMarkers(boolean isBackground) {
         long bytes = group.index().markerBytes()
                 + group.index().unflushedMarkerBytes()
                 + group.terms().uncommittedBytes();
         DiskSpaceState disk = context.writer().diskSpace();
-        boolean isBehind = !damaged
-                && bytes > maxMarkerBytes()
-                && (disk.hasRoomToCopy(group.index().runBytes()) || disk.isNearlyFull());
+        boolean lacksSpace = disk.isNearlyFull()
+                && (!isBackground || disk.slackBytes() < disk.claims().unflushedBytes());
+        boolean isBehind = !damaged && bytes > maxMarkerBytes() && (lacksSpace || canDropMarkers(disk));
         if (isBehind) {
             hasWaiters = true;
             context.runOnLoop(group.number, this::startDueWork);
         }
         return isBehind;
+    }
+
+    private boolean canDropMarkers(DiskSpaceState disk) {
+        IndexGroup index = group.index();
+        return disk.hasRoomToCopy(index.runBytes())
+                && growthBytes(index.runs(), index.runBytes(), index.markerBytes()) <= 0;
+    }
+
+    /**
+     * The space that a merge takes for as long as snapshots link to its inputs. It saves the markers that it drops, and
+     * as much again for the entries that they hide. A merge that takes none can start whenever it has room.
+     */
+    private long growthBytes(List<String> inputs, long maxBytes, long markerBytes) {
+        return Math.min(maxBytes, context.indexSpace().linkedBytes(group.number, inputs) - 2 * markerBytes);
     }
 
     /** The markers of all groups may take a quarter of the space that deletes can use. */
@@ -308,8 +328,10 @@ final class GroupMaintenance {
         boolean needsCleanup =
                 !dropped.isEmpty() || (hasWaiters && group.index().markerBytes() > maxMarkerBytes() / 2);
         RunBuild build = needsCleanup ? group.index().planCleanup(removalFilter, dropped) : null;
+        boolean limitsRuns = false;
         if (build == null) {
             build = group.index().planMerge(removalFilter);
+            limitsRuns = build != null;
         }
         if (build == null) {
             build = group.index().planMergeOfRemovals(oldestSegment, removalFilter);
@@ -324,14 +346,30 @@ final class GroupMaintenance {
             long entries = Math.max(
                     group.index().inputEntries(planned),
                     isFull || needsCleanup ? context.settings().smallMergeEntries() + 1 : 0);
-            context.background().execute(() -> context.merges().submit(entries, () -> startMerge(planned, entries)));
+            long markerBytes = limitsRuns ? 0 : group.index().markerBytes();
+            Runnable start = () -> startMerge(planned, entries, markerBytes);
+            context.background().execute(() -> context.merges().submit(entries, start));
         }
     }
 
-    /** Runs on the background executor. A merge without room lets the others go first. */
-    private void startMerge(RunBuild merge, long entries) {
+    /**
+     * Runs on the background executor. A merge without room lets the others go first.
+     *
+     * @param markerBytes the markers that the merge drops, or 0 if its purpose is to limit the number of runs
+     */
+    private void startMerge(RunBuild merge, long entries, long markerBytes) {
         ActiveBuild active = new ActiveBuild(context.nowNanos(), null, entries);
-        if (!fillsDisk(merge) && context.indexSpace().tryReserve(merge, context.roomToRewrite(context.space()))) {
+        context.findLinkedRuns(group.number);
+        long growthBytes = growthBytes(merge.inputs(), merge.maxBytes(), markerBytes);
+        boolean isFutile =
+                growthBytes > 0 && markerBytes > 0 && merge.droppedIndexes().isEmpty();
+        if (isFutile) {
+            // Until the next removal has to wait, the ordinary merges get their turn.
+            hasWaiters = false;
+        }
+        if (!isFutile
+                && !fillsDisk(merge, growthBytes)
+                && context.indexSpace().tryReserve(merge, context.roomToRewrite(context.space()))) {
             step(merge, active, 0);
         } else {
             endMerge(merge, active);
@@ -343,13 +381,11 @@ final class GroupMaintenance {
      * A merge does not free the inputs that a snapshot links to, so it must not take the space that clients need. The end
      * of an index's drop can wait longer than other merges, and leaves the space above the watermark a second time.
      */
-    private boolean fillsDisk(RunBuild merge) {
-        long keptBytes = Math.min(
-                merge.maxBytes(), Snapshot.linkedRunBytes(context.ports().files(), group.number, merge.inputs()));
+    private boolean fillsDisk(RunBuild merge, long growthBytes) {
         Files.Space space = context.space();
         long neededBytes =
                 context.requiredBytes(space) * (merge.droppedIndexes().isEmpty() ? 1 : 2);
-        return keptBytes > 0 && space.totalBytes() > 0 && keptBytes > context.roomToRewrite(space) - neededBytes;
+        return growthBytes > 0 && space.totalBytes() > 0 && growthBytes > context.roomToRewrite(space) - neededBytes;
     }
 
     /** Stops merging. The runs remain unchanged until the next start rebuilds the group. */

@@ -132,8 +132,8 @@ final class GroupedTermIndexes implements ShardTermIndexes {
     }
 
     /** See {@link GroupMaintenance#isBehindWithMarkers}. */
-    boolean isBehindWithMarkers(GroupStore group) {
-        return hasFullDeltas(group, 3) || maintenanceOf(group).isBehindWithMarkers();
+    boolean isBehindWithMarkers(GroupStore group, boolean isBackground) {
+        return hasFullDeltas(group, 3) || maintenanceOf(group).isBehindWithMarkers(isBackground);
     }
 
     private GroupMaintenance maintenanceOf(GroupStore group) {

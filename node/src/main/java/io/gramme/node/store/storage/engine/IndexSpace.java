@@ -4,6 +4,7 @@ import io.gramme.node.store.storage.RunBuild;
 import io.gramme.node.store.storage.log.SpaceClaims;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -14,10 +15,23 @@ final class IndexSpace {
     private final long[] unflushedBytes = new long[IndexGroups.COUNT];
     private final long[] runBytes = new long[IndexGroups.COUNT];
     private final Map<RunBuild, Long> writtenBytesByMerge = new HashMap<>();
+    private final Map<Integer, Map<String, Long>> linkedFilesByGroup = new HashMap<>();
 
     synchronized void onResized(int group, long unflushed, long inRuns) {
         unflushedBytes[group] = unflushed;
         runBytes[group] = inRuns;
+    }
+
+    synchronized void onLinked(int group, Map<String, Long> bytesByFile) {
+        linkedFilesByGroup.put(group, bytesByFile);
+    }
+
+    /** The bytes of a group's runs that their deletion would not free, because a snapshot links to them. */
+    synchronized long linkedBytes(int group, List<String> runs) {
+        return linkedFilesByGroup.getOrDefault(group, Map.of()).entrySet().stream()
+                .filter(file -> runs.stream().anyMatch(run -> file.getKey().startsWith(run + ".")))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
     }
 
     /**

@@ -340,17 +340,17 @@ final class ShardStorage implements Storage, MerkleTrees {
         boolean waits = kind != WriteKind.ORDINARY
                 && !closed
                 && group(key).terms().covers(key)
-                && isBehindWithMarkers(group(key));
+                && isBehindWithMarkers(group(key), false);
         return waits ? reservations.waitForCompaction() : reservations.reserve(kind, payloadBytes, terms);
     }
 
-    private boolean isBehindWithMarkers(GroupStore group) {
-        return terms != null && terms.isBehindWithMarkers(group);
+    private boolean isBehindWithMarkers(GroupStore group, boolean isBackground) {
+        return terms != null && terms.isBehindWithMarkers(group, isBackground);
     }
 
     /** Without room for a merge, background work does not wait for one, because that work may free the room. */
     private boolean awaitsMerge(GroupStore group) {
-        return log.diskSpace().hasRoomToCopy(group.index().runBytes()) && isBehindWithMarkers(group);
+        return log.diskSpace().hasRoomToCopy(group.index().runBytes()) && isBehindWithMarkers(group, true);
     }
 
     @Override

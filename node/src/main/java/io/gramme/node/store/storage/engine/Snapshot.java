@@ -124,22 +124,20 @@ final class Snapshot {
         return paths;
     }
 
-    /** The bytes of a group's runs that their deletion would not free, because a snapshot links to them. */
-    static long linkedRunBytes(Files files, int group, List<String> runs) {
+    /** The sizes of the files of a group's runs that a snapshot links to, by their names. */
+    static Map<String, Long> linkedRunFiles(Files files, int group) {
         Map<String, Long> bytesByFile = new HashMap<>();
         try {
             for (String snapshot : files.list(DIRECTORY)) {
                 String directory = DIRECTORY + "/" + snapshot + "/" + IndexGroups.directory(group);
                 for (String name : files.list(directory)) {
-                    if (runs.stream().anyMatch(run -> name.startsWith(run + "."))) {
-                        bytesByFile.put(name, files.size(directory + "/" + name));
-                    }
+                    bytesByFile.put(name, files.size(directory + "/" + name));
                 }
             }
         } catch (IOException e) {
             // A snapshot that is being deleted no longer counts.
         }
-        return bytesByFile.values().stream().mapToLong(Long::longValue).sum();
+        return bytesByFile;
     }
 
     private void addRuns(GroupState group) throws IOException {
@@ -239,7 +237,7 @@ final class Snapshot {
     }
 
     private void release() {
-        context.busySnapshots().remove(directory);
+        context.onSnapshotChanged(directory);
         context.releaseDeletions();
     }
 }

@@ -54,11 +54,11 @@ final class SnapshotDeletion {
             }
             files.forceDirectory(Snapshot.DIRECTORY);
         } catch (IOException e) {
-            context.busySnapshots().remove(directory);
+            context.onSnapshotChanged(directory);
             onFailed.accept(e);
             return;
         }
-        context.busySnapshots().remove(directory);
+        context.onSnapshotChanged(directory);
         onDeleted.run();
     }
 
