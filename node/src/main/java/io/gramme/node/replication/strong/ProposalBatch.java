@@ -261,7 +261,9 @@ final class ProposalBatch {
                 ValueBytes owner = (value == null ? command.content() : value.content()).value();
                 // A delayed renewal with a shorter TTL must not end a lease that its holder counts on.
                 leaseMillis = Math.max(command.ttlMillis() + Leases.GRACE_MILLIS, value == null ? 0 : leaseMillis);
+                boolean isNewLease = value == null || addsData;
                 store(Leases.of(owner, number, nowMillis).expiringAt(nowMillis + leaseMillis), newTimestamp);
+                addsData = isNewLease;
             }
             // A key that never existed must not pass for a released lock.
             default -> store(wasWritten() ? Content.deletion(nowMillis) : implicitTombstone(), newTimestamp);
@@ -330,7 +332,7 @@ final class ProposalBatch {
         return changed;
     }
 
-    /** Whether the new record has a new value. */
+    /** Whether the new record has a new value. A renewed lease only replaces itself, so full disks accept it. */
     boolean addsData() {
         return addsData;
     }
