@@ -34,7 +34,7 @@ public interface BucketEditor {
     /** The change needs a feature level that the cluster has not reached. */
     record NeedsUpgrade(String reason) implements EditResult {}
 
-    /** This node's disk is full. The change takes effect once space is available. */
+    /** This node's disk is full. The change may take effect once space is available. */
     record AwaitingDiskSpace() implements EditResult {}
 
     /** Nothing was changed, because the deadline had passed. */

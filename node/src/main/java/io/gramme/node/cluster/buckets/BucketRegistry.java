@@ -111,9 +111,10 @@ public final class BucketRegistry {
             // Another node may have reopened or protected the bucket.
             map.exchange(exchange -> {
                 String problem = checkDrop(entry(name).policy().effective(), exchange);
-                if (exchange.diskFull() || problem != null) {
-                    onEdited.accept(new Refused(
-                            problem == null ? "this node's disk is completely full; use another node" : problem));
+                if (problem != null) {
+                    onEdited.accept(new Refused(problem));
+                } else if (exchange.diskFull()) {
+                    onEdited.accept(new AwaitingDiskSpace());
                 } else {
                     change(name, edit, deadline, onEdited);
                 }

@@ -101,8 +101,7 @@ public final class BackupRoutes implements AdminRoutes {
             if (replication.late()) {
                 exchange.problem(Problem.late(exchange.deadline()));
             } else if (replication.diskFull()) {
-                exchange.problem(
-                        Problem.of(507, "disk-full", "this node's disk is full; send the request to another node"));
+                exchange.problem(Problem.metadataNotSaved());
             } else {
                 ObjectNode json = documents.status();
                 replication.pending().forEach(json.putArray("pendingNodes")::add);

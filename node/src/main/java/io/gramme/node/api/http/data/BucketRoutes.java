@@ -182,10 +182,7 @@ public final class BucketRoutes {
         }
         return result instanceof BucketEditor.Refused refused
                 ? Problem.of(409, "conflict", refused.reason()).withCode("bucket-settings")
-                : Problem.of(
-                        507,
-                        "disk-full",
-                        "this node's disk is full: the change is pending and takes effect once space is available");
+                : Problem.metadataNotSaved();
     }
 
     static Problem protectedAgainst(String change) {

@@ -216,8 +216,7 @@ public final class IndexRoutes {
         } else if (result instanceof ShardIndexes.NoSuchIndex) {
             return noSuchIndex(indexes, index.bucket(), index.name());
         }
-        return Problem.of(507, "disk-full", "this node's disk is full; free some space or use another node, and retry")
-                .withUnknownOutcome();
+        return Problem.metadataNotSaved();
     }
 
     /** @param withoutDefinition nodes that have not acknowledged the definition, including those of other regions */

@@ -64,6 +64,13 @@ public record Problem(
         return of(RequestFailure.late(deadline));
     }
 
+    /** Returns the response to a change of metadata that cannot be saved now. The node may still hold the change. */
+    public static Problem metadataNotSaved() {
+        String detail = "this node's disk is full, and the change may take effect once space is available;"
+                + " free some space or use another node, and retry";
+        return of(507, "disk-full", detail).withUnknownOutcome();
+    }
+
     /** Converts a coordinator's failure. */
     public static Problem of(RequestFailure failure) {
         String type = failure.reason().text();
