@@ -100,6 +100,21 @@
     - {fault: respond, to: ^GET /v1/kv/.*/back, node: 3, status: 404, problem: {type: no-such-route}}
     - {call: get, key: back, until: never, error: {type: no-such-route}}
 
+- name: proxy-is-switched-to-another-authority-while-it-hangs
+  rule: 16
+  needs: discovery
+  tls: trusted
+  balancer: true
+  client: {timeoutMillis: 8000, attemptTimeoutMillis: 1000}
+  steps:
+    - *ring
+    - {call: put, key: k, value: v, despite: transport}
+    - {fired: ring}
+    - {fault: hold-request, to: ., node: 3, always: true, ring: true}
+    - {call: get, key: k, despite: transport, expect: v}
+    - {certificate: self-signed}
+    - {call: get, key: k, until: never, error: {type: transport}}
+
 - name: draining-node-behind-a-proxy
   rule: 16
   needs: discovery

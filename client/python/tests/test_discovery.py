@@ -25,7 +25,7 @@ class Member(FakeNode):
     def __init__(self, ring, cluster, zone, host, port):
         super().__init__(host, port)
         self.ring, self.cluster, self.zone, self.is_down = ring, cluster, zone, False
-        self.respond, self.listed = self._respond, self.address
+        self.respond, self.listed, self.state = self._respond, self.address, "alive"
 
     def _respond(self, request):
         epoch = str(hash(tuple(self.ring)))
@@ -40,7 +40,8 @@ class Member(FakeNode):
             return 200, headers, self.address
         if request.method == "GET" or expected:
             headers["Gramme-Cluster"] = self.cluster
-        return 200, headers, {"epoch": epoch, "members": [{"data": m.listed, "zone": m.zone} for m in self.ring]}
+        members = [{"data": m.listed, "zone": m.zone, "state": m.state} for m in self.ring]
+        return 200, headers, {"epoch": epoch, "members": members}
 
 
 @pytest.fixture
@@ -238,6 +239,34 @@ def test_calls_with_one_attempt_leave_a_failed_endpoint(start, kind, is_proxy):
         until(lambda: succeeds(get))
 
     run(kind, endpoint.address, scenario, max_attempts=1)
+
+
+def test_member_is_forgotten_if_the_cluster_behind_a_proxy_has_never_seen_it(start):
+    balancer, member = start(), start()
+    balancer.ring.remove(balancer)
+    start()
+
+    def scenario(db, get):
+        until(lambda: get() and knows(db, member))
+        member.state = "unknown"
+        until(lambda: get() and not knows(db, member))
+
+    run(gramme.Client, balancer.address, scenario)
+
+
+def test_load_balancer_is_retried_before_the_members_are_probed(start):
+    balancer, member = start(), start()
+    balancer.ring.remove(balancer)
+    respond, refusals = balancer.respond, []
+
+    def scenario(db, get):
+        until(lambda: get() and knows(db, member))
+        refusals.extend([(503, {}, {"type": "draining", "outcome": "none", "retryable": True})] * 2)
+        assert get() == balancer.address
+        assert not member.requests
+
+    balancer.respond = lambda request: refusals.pop() if refusals and "/kv/" in request.target else respond(request)
+    run(gramme.Client, balancer.address, scenario)
 
 
 def test_calls_that_time_out_leave_a_hung_endpoint(start):

@@ -408,7 +408,7 @@ export class Attempts {
   async #failOver(error: GrammeError): Promise<void> {
     const cluster = this.#cluster;
     const failed = this.#tried.at(-1);
-    if (failed?.isFailing && !this.#isHedged) {
+    if (failed?.isFailing && !this.#isHedged && !failed.mayOfferOtherNode(this.#tried)) {
       await cluster.discovery?.findAlternative(this.#tried, () => this.#nextStep());
       cluster.reportFailover(failed, error.message);
     }
@@ -416,6 +416,15 @@ export class Attempts {
 
   /** Pauses and returns true if the call may make another attempt after this error. */
   async retries(error: GrammeError, isChange: boolean): Promise<boolean> {
+    const mayRetry = await this.#pause(error, isChange);
+    const {discovery} = this.#cluster;
+    if (discovery && !mayRetry && this.#tried.at(-1)?.isFailing) {
+      discovery.isSearchDue = true;
+    }
+    return mayRetry;
+  }
+
+  async #pause(error: GrammeError, isChange: boolean): Promise<boolean> {
     const cluster = this.#cluster;
     const isExcused = error.status === 504 && now() - (this.#expiredEarlyAt ?? -Infinity) < RECOVERY_MS;
     const isOverloaded = error.type === "overloaded";

@@ -2,7 +2,7 @@ import {only, positive} from "./arguments.js";
 import {Attempts, describe, RetryBudget, type AttemptContext} from "./attempts.js";
 import {checkName, isBytes, percentEncode, type Name} from "./bytes.js";
 import {Senders} from "./change.js";
-import {Discovery, type Waiter} from "./discovery.js";
+import {Discovery, isTlsRejection, type Waiter} from "./discovery.js";
 import {Endpoints, type Endpoint} from "./endpoints.js";
 import {expected, GrammeError, localError, type Outcome} from "./errors.js";
 import {Hedging} from "./hedging.js";
@@ -112,13 +112,19 @@ export class Cluster implements AttemptContext {
   }
 
   async #probe(endpoint: Endpoint): Promise<void> {
-    const {headers} = await this.askRing(endpoint, "HEAD", this.headers({}));
-    if (headers["gramme-request-id"] === undefined && !endpoint.isBypassed) {
-      endpoint.onFailed();
-    } else {
-      endpoint.isStalled = false;
-      endpoint.restsUntil = 0;
+    try {
+      const {headers} = await this.askRing(endpoint, "HEAD", this.headers({}));
+      if (headers["gramme-request-id"] === undefined && !endpoint.isBypassed) {
+        endpoint.onFailed();
+        return;
+      }
+    } catch (error) {
+      if (!isTlsRejection(error)) {
+        throw error;
+      }
     }
+    endpoint.isStalled = false;
+    endpoint.restsUntil = 0;
   }
 
   /** Sends one request for the ring. Unless a call waits for it, it does not keep the process alive. */

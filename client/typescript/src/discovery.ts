@@ -35,6 +35,8 @@ interface Ring {
 export class Discovery {
   /** The header with the cluster's id, from the options or the first ring. */
   readonly identity: Record<string, string> = {};
+  /** Whether a call has failed, and may have had no time or no attempt left to find another endpoint. */
+  isSearchDue = false;
   readonly #client: DiscoveryContext;
   readonly #findsEndpoints: boolean;
   readonly #addresses: Addresses;
@@ -72,11 +74,10 @@ export class Discovery {
   prepare(isLongPoll: boolean, nextStep: () => Waiter): Promise<unknown> | undefined {
     const {endpoints} = this.#client;
     const proxies = endpoints.bypassedProxies(now(), isLongPoll);
-    // The last call may have had no time or no attempt left for this search.
-    const search = () => {
-      const {all} = endpoints;
-      return all.every(({isFailing}) => isFailing) ? this.findAlternative(all, nextStep) : undefined;
-    };
+    const {isSearchDue} = this;
+    this.isSearchDue = false;
+    const failed = () => endpoints.all.filter(({isFailing}) => isFailing);
+    const search = () => (isSearchDue ? this.findAlternative(failed(), nextStep) : undefined);
     const checks = proxies.map((proxy) => this.check(proxy, nextStep()));
     return checks.length > 0 ? Promise.all(checks).then(search) : search();
   }
@@ -152,6 +153,7 @@ export class Discovery {
     }
     const {configured, zone} = this.#client.endpoints;
     const isFirst = this.#epoch === undefined;
+    const mayBeCopy = source.isProxy || termOf(epoch) !== termOf(this.#epoch);
     this.#epoch = epoch;
     if (cluster === undefined || !this.#findsEndpoints) {
       return;
@@ -163,7 +165,7 @@ export class Discovery {
     // A restored copy lists the original's address for a member that it has never seen.
     const seen = members
       .map((member) => ({...member, url: new URL(`${scheme}://${member.data}`)}))
-      .filter(({url, state}) => state !== "unknown" || this.#members.has(url.origin));
+      .filter(({url, state}) => state !== "unknown" || (this.#members.has(url.origin) && !mayBeCopy));
     this.#members = new Map(seen.map((member) => [member.url.origin, member.zone]));
     this.#intervalMs = seen.length === members.length ? MAX_INTERVAL_MS : MIN_INTERVAL_MS;
     await this.#resolveEndpoints();
@@ -252,7 +254,7 @@ const termOf = (epoch = "") => Number(/^(\d+)\.\d+$/.exec(epoch)?.[1] ?? 1);
 const numberOf = (epoch = "") => Number(epoch.split(".").at(-1));
 
 /** Whether the peer has responded in the TLS handshake, but one side did not accept the other. */
-function isTlsRejection(error: unknown): boolean {
+export function isTlsRejection(error: unknown): boolean {
   return isObject(error) && (TLS_REJECTION.test(String(error.code)) || isTlsRejection(error.cause));
 }
 

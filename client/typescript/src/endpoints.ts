@@ -3,6 +3,7 @@ import {now} from "./waiting.js";
 
 const FIRST_REST_MS = 250;
 const MAX_REST_MS = 5000;
+const PROXY_ATTEMPTS = 3;
 const TIME_LIFETIME_MS = 60_000;
 /** If a stalled endpoint's probe is overdue by more, the client has been idle, and knows nothing about that endpoint. */
 const PROBE_DELAY_MS = 1000;
@@ -74,6 +75,11 @@ export class Endpoint {
 
   get isBypassed(): boolean {
     return this.isProxy && (this.state === "unreachable" || this.state === "referring");
+  }
+
+  /** Whether to retry this proxy before probing the members, which may be unreachable and cost a timeout. */
+  mayOfferOtherNode(tried: readonly Endpoint[]): boolean {
+    return this.isProxy && this.state === "referring" && tried.filter((each) => each === this).length < PROXY_ATTEMPTS;
   }
 
   isAvoided(time: number): boolean {

@@ -28,7 +28,7 @@ function cluster(t) {
       if (url !== "/v1/ring") {
         return member.respond?.(headers) ?? [200, member.data, headers];
       }
-      const members = [...ring].map(({data, listed = data, zone}) => ({data: listed, zone}));
+      const members = [...ring].map(({data, listed = data, zone, state}) => ({data: listed, zone, state}));
       return [200, {epoch, members}, method === "GET" || expected ? {...headers, "gramme-cluster": member.id} : {}];
     };
     member.data = await serve(t, respond, undefined, at);
@@ -188,6 +188,36 @@ test("calls with one attempt leave a proxy that has failed", async (t) => {
   balancer.isDown = true;
   const server = () => get().catch(() => undefined);
   await until((found) => found === member.data, server);
+});
+
+test("a load balancer is retried before the members are probed", async (t) => {
+  const start = cluster(t);
+  const [balancer, member] = [await start(), await start()];
+  balancer.ring.delete(balancer);
+  const {get, until} = connect(t, balancer.data);
+  await until(() => balancer.requests.at(-1)["gramme-cluster"]);
+  let refusals = 2;
+  balancer.respond = (headers) => (refusals-- > 0 ? [503, problem("draining", "none", true), headers] : undefined);
+  assert.deepEqual([await get(), member.requests], [balancer.data, []]);
+});
+
+test("a member is forgotten if the cluster behind a proxy has never seen it", async (t) => {
+  const start = cluster(t);
+  const [balancer, member] = [await start(), await start()];
+  balancer.ring.delete(balancer);
+  const {get, until} = connect(t, balancer.data);
+  await until(() => balancer.requests.at(-1)["gramme-cluster"]);
+  member.state = "unknown";
+  const other = await start();
+  other.isDown = true;
+  // The client has adopted one ring by the time that it fetches the next.
+  const rings = () => balancer.requests.filter(({method, url}) => method === "GET" && url === "/v1/ring").length;
+  const before = rings();
+  balancer.respond = (headers) => [200, balancer.data, {...headers, "gramme-ring-epoch": "next"}];
+  await until(() => rings() >= before + 2);
+  balancer.isDown = true;
+  await assert.rejects(get(), {type: "transport"});
+  assert.deepEqual(member.requests, []);
 });
 
 test("a feed follows the replacement of its only node", async (t) => {

@@ -291,6 +291,12 @@ class Attempts:
 
     def pause(self, error: GrammeError, kind: Kind) -> Op[bool]:
         """Waits until the next attempt is due. Returns `False` if there must be none."""
+        may_retry = yield from self._pause(error, kind)
+        if self._has_lost_turn and not may_retry:
+            self._core.discovery.is_search_due = True
+        return may_retry
+
+    def _pause(self, error: GrammeError, kind: Kind) -> Op[bool]:
         core = self._core
         self._failures += 1
         self._tried += (self.endpoint.url,)
@@ -303,7 +309,8 @@ class Attempts:
             return False
         if self._has_lost_turn:
             yield from self.discover()
-            yield from core.discovery.find_alternative(self._tried, self._pool, self._deadline)
+            if not self.endpoint.may_offer_other_node(self._tried):
+                yield from core.discovery.find_alternative(self._tried, self._pool, self._deadline)
             core.directory.report(self.endpoint, error.args[0])
         fails_over, self._fails_over = self._fails_over, False
         at_once = fails_over and any(each.url not in self._tried for each in core.endpoints)

@@ -138,7 +138,11 @@ class Core:
         except AuthError:
             return
         result = yield endpoint.send("HEAD", "/v1/ring", headers, Pool.CALLS, self.settings.attempt_timeout)
-        if isinstance(result, Response) and ("Gramme-Request-Id" in result.headers or endpoint.is_bypassed):
+        if isinstance(result, Response):
+            has_responded = "Gramme-Request-Id" in result.headers or endpoint.is_bypassed
+        else:
+            has_responded = result.is_rejected
+        if has_responded:
             endpoint.end_stall()
         else:
             endpoint.avoid(monotonic())

@@ -31,6 +31,8 @@ _HANG_SHARE = 1 / 8
 class Discovery:
     def __init__(self, settings: Settings, runtime: Runtime, endpoints: Endpoints) -> None:
         self._settings, self._runtime, self._endpoints = settings, runtime, endpoints
+        self.is_search_due = False
+        """Whether a call has failed, and may have had no time or no attempt left to find another endpoint."""
         self._members: dict[str, str] = {}
         """The zone of each member, by its URL."""
         self._addresses: dict[str, list[str]] = {}
@@ -88,10 +90,9 @@ class Discovery:
         """Precedes a call, which must not go around a proxy that has been switched since it failed."""
         for proxy in self._endpoints.bypassed_proxies(monotonic(), is_long_poll):
             yield from self._check(proxy, self._halfway(deadline))
-        usable = self._endpoints.usable
-        if all(each.rest for each in usable):
-            # The last call may have had no time or no attempt left for this.
-            yield from self.find_alternative([each.url for each in usable], pool, deadline)
+        if self.is_search_due:
+            self.is_search_due = False
+            yield from self.find_alternative([each.url for each in self._endpoints.usable if each.rest], pool, deadline)
 
     def _check(self, proxy: Endpoint, deadline: float) -> Op[None]:
         """Determines whether a proxy is unreachable, or leads to another cluster."""
@@ -135,12 +136,13 @@ class Discovery:
             ring = json.loads(result.body)
             epoch, listed = str(ring["epoch"]), {f"{scheme}://{each['data']}": each for each in ring["members"]}
             # A restored copy lists the original's address for a member that it has never seen.
+            may_be_copy = source.is_proxy or _version(epoch)[0] != _version(self._epoch)[0]
             members = {
                 url: each["zone"]
                 for url, each in listed.items()
                 if re.fullmatch(r"\w+://[\w.:[\]-]+", url)
                 and _port(url)
-                and (each.get("state") != "unknown" or url in self._members)
+                and (each.get("state") != "unknown" or (url in self._members and not may_be_copy))
             }
         except (ValueError, KeyError, TypeError):
             return False

@@ -22,6 +22,7 @@ WRONG_CLUSTER = 421
 _TIME_LIFETIME_SECONDS = 60
 _PROBE_DELAY_SECONDS = 1
 """If a stalled endpoint's probe is overdue by more, the client has been idle, and knows nothing about that endpoint."""
+_PROXY_ATTEMPTS = 3
 _REFERRALS = {"draining", "region-not-serving", "not-enough-replicas"}
 """With these, a node of the client's own cluster refers it to the other members, even through a proxy."""
 
@@ -71,6 +72,10 @@ class Endpoint:
     @property
     def is_bypassed(self) -> bool:
         return self.is_proxy and self.state in (State.UNREACHABLE, State.REFERS)
+
+    def may_offer_other_node(self, tried: Sequence[str]) -> bool:
+        """Whether to retry this proxy before probing the members, which may be unreachable and cost a timeout."""
+        return self.is_proxy and self.state is State.REFERS and tried.count(self.url) < _PROXY_ATTEMPTS
 
     def is_avoided(self, now: float) -> bool:
         return self.is_stalled or self.rests_until > now

@@ -113,10 +113,7 @@ final class EndpointGuard {
         return wire.exchange(proxy, identity.probe(), checkTimeout).handle((response, failure) -> {
             if (response == null) {
                 onNoResponse.run();
-                // Another cluster has another certificate authority, so it fails before it can report its id.
-                boolean isRejected =
-                        TlsFault.of(failure).filter(TlsFault::isResponse).isPresent();
-                return change(endpoint, before, isRejected ? State.RESPONDS : State.UNREACHABLE);
+                return change(endpoint, before, stateAfter(failure));
             }
             // The probe does not show that the node serves again.
             boolean stillRefers = before == State.REFERS && response.header("gramme-cluster") != null;
@@ -188,6 +185,14 @@ final class EndpointGuard {
             case "starting" -> state;
             default -> REFERRALS.contains(type) ? State.REFERS : State.RESPONDS;
         };
+    }
+
+    /** Another cluster usually has another certificate authority, so it fails before it can report its id. */
+    private static State stateAfter(Throwable failure) {
+        if (TlsFault.of(failure).orElse(TlsFault.OTHER) == TlsFault.UNKNOWN_AUTHORITY) {
+            return State.FOREIGN;
+        }
+        return TlsFault.isRejection(failure) ? State.RESPONDS : State.UNREACHABLE;
     }
 
     private boolean change(Endpoint endpoint, State from, State to) {

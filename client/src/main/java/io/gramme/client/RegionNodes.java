@@ -554,13 +554,15 @@ final class RegionNodes {
         Set<Node> current = new LinkedHashSet<>();
         List<List<Node>> ownersByPartition = new ArrayList<>();
         if (view != null) {
+            boolean mayBeCopy = mayBeOfRestoredCopy(view);
             for (RingView.RingMember member : view.members()) {
                 Node node = node(settings.memberUri(member.data()));
                 members.add(node);
                 // A restored copy lists the original's address for a member that it has never seen.
-                if (node.isConfirmed() || !member.state().equals("unknown")) {
+                if (!member.state().equals("unknown") || (node.isConfirmed() && !mayBeCopy)) {
                     current.add(node);
                 } else {
+                    node.setConfirmed(settings.endpoints().contains(node.address()));
                     needsRefresh = true;
                 }
                 if (!settings.zone().isEmpty() && settings.zone().equals(member.zone())) {
@@ -582,6 +584,12 @@ final class RegionNodes {
         listed = new Routes(view, ownersByPartition, List.copyOf(current), near);
         publishRoutes();
         refusal = null;
+    }
+
+    private boolean mayBeOfRestoredCopy(RingView view) {
+        RingView former = routes.ring;
+        return !proxies.isEmpty()
+                || (former != null && RingView.termOf(former.epoch()) != RingView.termOf(view.epoch()));
     }
 
     /** Applies the guard's current decision, and probes the members that it newly permits. */

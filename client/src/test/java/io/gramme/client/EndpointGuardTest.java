@@ -10,11 +10,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 
 /** Which addresses receive requests. The conformance suite has the rules that need no other machine. */
@@ -112,6 +114,34 @@ class EndpointGuardTest {
         faultsByHost.clear();
         servers(bucket);
         assertThat(servers(bucket)).containsExactly("balancer");
+    }
+
+    @Test
+    void aMemberIsForgottenIfTheClusterBehindAProxyHasNeverSeenIt() {
+        Bucket<String, String> bucket = connect("balancer");
+        faultsByHost.put("balancer", ScriptedResult.refused());
+        assertThat(servers(bucket)).containsExactly("n2");
+        faultsByHost.put("balancer", ScriptedCluster.ok(RING.replace("alive", "unknown")));
+        for (int i = 0; i < 4; i++) {
+            servers(bucket);
+        }
+        faultsByHost.put("balancer", ScriptedResult.refused());
+        assertThat(servers(bucket)).containsExactly("no-answer");
+    }
+
+    @Test
+    void aProxyThatSendsATlsAlertIsNotBypassed() {
+        Bucket<String, String> bucket = connect("https://balancer:7070");
+        faultsByHost.put("balancer", failedHandshake("Received fatal alert: unrecognized_name"));
+        assertThat(servers(bucket)).containsExactly("no-answer");
+        faultsByHost.put("balancer", failedHandshake("Remote host terminated the handshake"));
+        assertThat(servers(bucket)).containsExactly("n2");
+    }
+
+    static ScriptedResult failedHandshake(String message) {
+        ScriptedResult refused = ScriptedResult.refused();
+        Objects.requireNonNull(refused.failure()).initCause(new SSLHandshakeException(message));
+        return refused;
     }
 
     @Test

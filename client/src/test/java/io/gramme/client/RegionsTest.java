@@ -33,14 +33,19 @@ class RegionsTest {
         assertThat(cluster.regionsOfRequests()).containsExactly("eu");
     }
 
-    @Test
-    void aRegionWithoutAnEndpointIsLeftWhenTheEndpointsLeadToAnotherCluster() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRegionWithoutAnEndpointIsLeftWhenTheEndpointsLeadToAnotherCluster(boolean hasOtherAuthority) {
         RegionCluster cluster = new RegionCluster("us-balancer", builder -> builder.region("eu"));
         assertThat(cluster.readFor(ofSeconds(2))).isEqualTo("eu");
 
-        cluster.us.fault = sent -> RegionCluster.problem(421, "wrong-cluster");
+        cluster.us.fault = sent -> hasOtherAuthority
+                ? EndpointGuardTest.failedHandshake("unable to find valid certification path")
+                : RegionCluster.problem(421, "wrong-cluster");
 
         assertThat(cluster.readFor(ofSeconds(35))).isEqualTo("wrong-cluster");
+        cluster.us.fault = sent -> null;
+        assertThat(cluster.readFor(ofSeconds(5))).isEqualTo("eu");
     }
 
     /** The driver of csharp-driver#88 took the region of whichever endpoint responded first. */

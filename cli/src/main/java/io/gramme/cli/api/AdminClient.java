@@ -104,8 +104,13 @@ public record AdminClient(NodeHttp http, URI address, List<URI> clusterAddresses
 
     /** An admin port also serves the ring. One that the user has forwarded must not be bypassed. */
     private static boolean isAdminPort(URI endpoint, Member responder, NodeHttp http) {
-        return !responder.dataAddress().equals(endpoint.getAuthority())
-                && http.send(endpoint, CliRequest.get("/version")).isSuccess();
+        try {
+            return !responder.dataAddress().equals(endpoint.getAuthority())
+                    && http.send(endpoint, CliRequest.get("/version")).isSuccess();
+        } catch (CommandFailure dropped) {
+            // A gateway may close the connection for a path that it does not serve.
+            return false;
+        }
     }
 
     /** Fetches the ring from the data endpoints, or from {@code --admin} if only that option names the cluster. */

@@ -104,6 +104,7 @@ public final class KnownMembers {
         JsonNode json = ring.json();
         String cluster = json.path("cluster").asText();
         State previous = state.cluster.equals(cluster) ? state : State.NONE;
+        long term = MemberGuard.termOf(json.path("epoch").asText());
         List<URI> members = new ArrayList<>();
         List<URI> all = new ArrayList<>();
         for (String list : List.of("members", "remoteMembers")) {
@@ -111,23 +112,20 @@ public final class KnownMembers {
                 URI address = MemberGuard.parse(member.path("data").asText(), ring.baseUri());
                 all.add(address);
                 // A restored copy lists the original's address for a member that it has never seen.
-                boolean wasSeen =
-                        !member.path("state").asText().equals("unknown") || previous.members.contains(address);
+                boolean wasSeen = !member.path("state").asText().equals("unknown")
+                        || (term == previous.term && previous.members.contains(address));
                 if (list.equals("members") && wasSeen) {
                     members.add(address);
                 }
             }
         }
         boolean isDirect = !previous.members.isEmpty()
-                || configured.stream()
-                        .anyMatch(endpoint -> AddressIdentity.isAmong(all, endpoint)
-                                || AddressIdentity.isBesideMember(all, endpoint));
+                || configured.stream().anyMatch(endpoint -> AddressIdentity.isAmong(all, endpoint));
         List<URI> departed = configured.stream()
                 .filter(endpoint ->
                         AddressIdentity.isAmong(previous.members, endpoint) || previous.departed.contains(endpoint))
                 .filter(endpoint -> !AddressIdentity.isAmong(all, endpoint))
                 .toList();
-        long term = MemberGuard.termOf(json.path("epoch").asText());
         State next = isDirect && !cluster.isEmpty() ? new State(cluster, term, members, departed) : State.NONE;
         if (!next.equals(state)) {
             state = next;

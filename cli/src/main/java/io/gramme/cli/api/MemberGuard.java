@@ -250,7 +250,7 @@ final class MemberGuard {
             return faultOf(proxy) == Fault.CANNOT_SERVE;
         } catch (IOException e) {
             // Another cluster has another certificate authority, so it fails before it can report its id.
-            if (TlsFault.of(e).filter(TlsFault::isResponse).isPresent()) {
+            if (TlsFault.isRejection(e)) {
                 return false;
             }
             onFailure(proxy, e instanceof SocketTimeoutException ? Fault.HUNG : Fault.UNREACHABLE);

@@ -2,12 +2,17 @@ package io.gramme.client.tls;
 
 import static java.util.Map.entry;
 
+import java.io.EOFException;
+import java.io.InterruptedIOException;
+import java.net.SocketException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -56,9 +61,14 @@ public enum TlsFault {
         return this == CERTIFICATE_WANTED || this == CERTIFICATE_REFUSED || this == CERTIFICATE_ENDED;
     }
 
-    /** Whether the peer has responded, unlike one that only closed the connection. */
-    public boolean isResponse() {
-        return this != NO_HANDSHAKE && this != OTHER;
+    /** Whether the peer has responded in the handshake, unlike one that has closed the connection or hung. */
+    public static boolean isRejection(Throwable failure) {
+        return of(failure).filter(fault -> fault != NO_HANDSHAKE).isPresent()
+                && Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .limit(MAX_CAUSE_DEPTH)
+                        .noneMatch(cause -> cause instanceof EOFException
+                                || cause instanceof SocketException
+                                || cause instanceof InterruptedIOException);
     }
 
     /** Returns the fault whose description the message contains, or {@code null}. Prefer {@link #of}. */
