@@ -10,6 +10,7 @@ import io.gramme.node.api.http.exchange.RequestHead;
 import io.gramme.node.base.admission.MemoryBudget;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -36,6 +37,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces HTTP/1.1 rules between the decoder and Vert.x on each connection. It validates request heads
@@ -64,6 +66,12 @@ final class ProtocolGuard extends ChannelDuplexHandler {
 
     private static final Problem HTTPS_REQUIRED =
             Problem.of(400, "https-required", "this port requires TLS: use https:// instead of http://");
+
+    /** How long a close waits for the socket to take the end of a response. */
+    static final int LAST_PART_MILLIS = 5_000;
+
+    /** The write that has ended the last response. */
+    private @Nullable ChannelFuture lastPart;
 
     /** Whether a request lacks the end of its response. The {@link ConnectionInput} holds back the next request. */
     private boolean isResponsePending;
@@ -154,6 +162,13 @@ final class ProtocolGuard extends ChannelDuplexHandler {
 
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
+        if (lastPart != null && !lastPart.isDone() && !sentFinalError) {
+            // A node that is stopping closes a connection as soon as its response has ended, even if that is unsent.
+            context.channel().closeFuture().addListener(closed -> promise.trySuccess());
+            lastPart.addListener(written -> context.close());
+            context.executor().schedule(() -> context.close(), LAST_PART_MILLIS, TimeUnit.MILLISECONDS);
+            return;
+        }
         if (!sentFinalError || !(context.channel() instanceof DuplexChannel channel) || !channel.isActive()) {
             context.close(promise);
             return;
@@ -266,7 +281,7 @@ final class ProtocolGuard extends ChannelDuplexHandler {
             input.onEnd(() -> {});
         }
         lastActiveMillis = preprocessor.monotonicMillis();
-        context.write(message, promise.unvoid().addListener(written -> input.setResponding(false)));
+        lastPart = context.write(message, promise.unvoid().addListener(written -> input.setResponding(false)));
         if (discardingInput) {
             context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         }

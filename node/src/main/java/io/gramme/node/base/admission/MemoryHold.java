@@ -255,7 +255,12 @@ public final class MemoryHold implements AutoCloseable {
 
     /** Whether these bytes are many and half of their pool is used, so that optional work should give them up. */
     public boolean isUnderPressure() {
-        return budget != null && countedIn != MemoryPool.SMALL && budget.isTight(countedIn);
+        return countedIn != MemoryPool.SMALL && isPoolTight();
+    }
+
+    /** Whether half of the pool that counts these bytes is used. */
+    public boolean isPoolTight() {
+        return budget != null && budget.isTight(countedIn);
     }
 
     /** Frees the bytes, and ends a wait. Later bytes are not counted. May be repeated. */

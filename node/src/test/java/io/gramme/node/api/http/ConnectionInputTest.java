@@ -13,6 +13,7 @@ import io.gramme.node.base.runtime.sim.SimLoop;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -25,6 +26,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -187,6 +190,28 @@ class ConnectionInputTest {
         connection.receive(put("new", "v"));
 
         assertThat(connection.waitedMillis).containsExactly(6_000L, 6_000L, 0L);
+    }
+
+    /** Reading resumes, stops and resumes again before the task that follows the first resumption has run. */
+    @Test
+    void aSocketDoesNotCountAsEmptyBeforeItHasBeenPolled() {
+        makeMemoryScarce();
+        Connection connection = new Connection().receive(put("a", "1") + put("b", "2"), false);
+        EventLoop tasks = connection.channel.eventLoop();
+        Consumer<String> read =
+                text -> connection.channel.pipeline().fireChannelRead(Unpooled.copiedBuffer(text, US_ASCII));
+        pass(6_000);
+
+        connection.input.setResponding(false);
+        tasks.execute(() -> {
+            read.accept(put("c", "3"));
+            var unused = tasks.schedule(() -> read.accept(put("old", "4")), 0, TimeUnit.NANOSECONDS);
+            connection.input.setResponding(false);
+        });
+        connection.channel.runPendingTasks();
+        connection.respond();
+
+        assertThat(connection.waitedMillis).containsExactly(0L, 6_000L, 6_000L, 6_000L);
     }
 
     @Test

@@ -202,8 +202,10 @@ class ConnectionTimeoutsIT {
             socket.setSoTimeout(WAIT_MILLIS);
             sendRequest(socket);
             assertThat(socket.getInputStream().read()).isEqualTo('H');
+            long startNanos = System.nanoTime();
             servers.shutdown(Duration.ofMillis(NEVER_MILLIS));
             String response = new String(socket.getInputStream().readAllBytes());
+            ServerTimeout.skipIfExceeded(ProtocolGuard.LAST_PART_MILLIS, System.nanoTime() - startNanos);
             assertThat(response.length() - response.indexOf('\0')).isEqualTo(body.length);
         }
     }

@@ -195,6 +195,22 @@ class LargeReadsTest {
     }
 
     @Test
+    void smallReadsThatHaveRespondedFreeTheirPoolOnceItIsHalfFull() {
+        start();
+        storeKeys(List.of("k"), "v".repeat(60_000));
+        cluster.nodes().addLatency(1, Duration.ofMillis(400));
+
+        try (MemoryHold others = memory.hold(MemoryPool.SMALL)) {
+            others.set(memory.limitBytes(MemoryPool.SMALL) / 2);
+            for (int i = 0; i < 10; i++) {
+                client.expect(200, "GET /v1/kv/b/k?r=1");
+                cluster.run(Duration.ofMillis(20));
+            }
+            assertThat(memory.usedBytes(MemoryPool.SMALL)).isEqualTo(memory.limitBytes(MemoryPool.SMALL) / 2);
+        }
+    }
+
+    @Test
     void concurrentRangesGetShorterPagesOrAreRefused() {
         start();
         List<String> items = numbered("s", 12);

@@ -27,7 +27,7 @@ public final class ClientSockets {
     /** Linux enlarges a socket's buffer for a fast connection. */
     static int receiveBufferBytes(Channel channel) {
         try {
-            // Java reports half of what Linux allocates.
+            // Java's own sockets report half of what Linux allocates. With epoll, this is an overestimate.
             return channel.config() instanceof SocketChannelConfig socket ? 2 * socket.getReceiveBufferSize() : 0;
         } catch (ChannelException closed) {
             return 0;

@@ -57,6 +57,7 @@ public final class ConnectionInput extends ChannelDuplexHandler {
     private Runnable onNoRoom = () -> {};
     private long waitedNanos;
     private long heldBytes;
+    private int readingChanges;
     private int takenBytes;
     private int retainedBytes;
     private boolean isPaused;
@@ -268,6 +269,7 @@ public final class ConnectionInput extends ChannelDuplexHandler {
             return;
         }
         isReading = wanted;
+        int change = ++readingChanges;
         if (wanted) {
             backlog.onResumed(
                     clock.monotonicNanos(),
@@ -275,17 +277,22 @@ public final class ConnectionInput extends ChannelDuplexHandler {
             isSocketEmpty = false;
             hasReadSinceResuming = false;
             countPinned(retainedBytes);
-            context().executor().schedule(this::afterPoll, 0, TimeUnit.NANOSECONDS);
+            context().executor().schedule(() -> afterPoll(change), 0, TimeUnit.NANOSECONDS);
         } else {
             backlog.onStopped(clock.monotonicNanos());
         }
         context().channel().config().setAutoRead(wanted);
     }
 
-    /** No event reports that there was nothing to read. Netty runs a scheduled task only after it has polled. */
-    private void afterPoll() {
-        isSocketEmpty |= !hasReadSinceResuming;
-        checkCaughtUp();
+    /**
+     * No event reports that there was nothing to read. Netty runs a scheduled task only after it has polled, but that
+     * poll shows nothing if reading has stopped since.
+     */
+    private void afterPoll(int change) {
+        if (change == readingChanges) {
+            isSocketEmpty |= !hasReadSinceResuming;
+            checkCaughtUp();
+        }
     }
 
     /** A decoder that has produced nothing asks for more input, even while reading is stopped. */

@@ -15,6 +15,7 @@ import io.vertx.core.net.SocketAddress;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -194,27 +195,20 @@ public record HttpCall(HttpServerRequest request, RequestGate.@Nullable Ports po
             response().end();
         } else if (ports == null) {
             response().end(Buffer.buffer(sent.takeAll()));
-        } else if (sent.length() <= ResponseBody.PART_BYTES) {
-            output(true).add(sent, share, () -> {});
         } else {
-            // A node that is stopping closes a connection once its response has ended, even if a part is unsent.
-            response().putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(sent.length()));
-            output(false).add(sent, share, this::endIfOpen);
+            if (sent.length() > ResponseBody.PART_BYTES) {
+                response().putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(sent.length()));
+            }
+            output(() -> sent.length() == 0).add(sent, share, () -> {});
         }
     }
 
-    private void endIfOpen() {
-        if (!isFinished()) {
-            response().end();
-        }
+    /** @param isLastPart whether the part that is being written ends the response */
+    Output output(BooleanSupplier isLastPart) {
+        return new Output(new ResponseSocket(this, isLastPart), Objects.requireNonNull(ports));
     }
 
-    /** @param isOnePart whether the first part ends the response */
-    Output output(boolean isOnePart) {
-        return new Output(new ResponseSocket(this, isOnePart), Objects.requireNonNull(ports));
-    }
-
-    private record ResponseSocket(HttpCall call, boolean isOnePart) implements Output.Socket {
+    private record ResponseSocket(HttpCall call, BooleanSupplier isLastPart) implements Output.Socket {
         @Override
         public void write(byte[] part, Consumer<Boolean> onEnd) {
             HttpServerResponse response = call.response();
@@ -223,7 +217,7 @@ public record HttpCall(HttpServerRequest request, RequestGate.@Nullable Ports po
                 return;
             }
             Buffer bytes = BufferInternal.buffer(Unpooled.wrappedBuffer(part));
-            (isOnePart ? response.end(bytes) : response.write(bytes)).onComplete(write -> {
+            (isLastPart.getAsBoolean() ? response.end(bytes) : response.write(bytes)).onComplete(write -> {
                 Channel channel = write.failed() ? call.channel() : null;
                 if (channel != null) {
                     ConnectionInput.of(channel).checkMemory(write.cause());

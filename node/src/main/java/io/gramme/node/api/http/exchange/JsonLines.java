@@ -22,7 +22,7 @@ public final class JsonLines {
     /** @param type the content type, for a caller that frames the lines itself */
     public JsonLines(HttpExchange exchange, String type) {
         this.exchange = exchange;
-        this.output = exchange.httpCall().output(false);
+        this.output = exchange.httpCall().output(() -> false);
         this.response = exchange.stream(200);
         response.putHeader(HttpHeaders.CONTENT_TYPE, type);
         endsWithConnection = exchange.request().version() == HttpVersion.HTTP_1_0;

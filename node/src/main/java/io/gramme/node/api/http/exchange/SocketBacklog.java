@@ -10,8 +10,8 @@ final class SocketBacklog {
     /** The default limit of a sender's buffer on Linux. The size of this node's own buffer is known. */
     private static final long SENDER_BYTES = 4 << 20;
 
-    /** Linux spends up to half of a buffer on overhead, and announces the rest to the sender only in steps. */
-    private static final int NEARLY_FULL_DIVISOR = 4;
+    /** With small packets, a quarter of a buffer's size can fill it, and that size may be overstated twice. */
+    private static final int NEARLY_FULL_DIVISOR = 16;
 
     /** The stops since the socket was last empty, as long as they cannot have filled it. */
     private long localNanos;
