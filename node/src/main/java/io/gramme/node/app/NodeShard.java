@@ -218,7 +218,7 @@ final class NodeShard {
                 budget(),
                 randomness,
                 ports.metrics().antiEntropy());
-        guard.onDamage((key, reason) -> repair.onDamage(partitions.of(key.hash()), key, reason));
+        guard.onDamage((key, reason) -> repair.onReadFailed(partitions.of(key.hash()), key, reason));
         return new ShardRepair(
                 exchangePorts,
                 ShardAdapters.repairSettings(config, ports.shards().size()),

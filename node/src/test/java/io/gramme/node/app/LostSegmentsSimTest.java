@@ -309,6 +309,45 @@ class LostSegmentsSimTest {
         assertThat(cluster.data(0).get("/v1/kv/b/k" + (KEYS - 1)).status()).isEqualTo(200);
     }
 
+    /** A shard remembers 10,000 unrepairable records. */
+    @Test
+    @Tag("slow")
+    void ownersThatHaveLostMoreRecordsThanTheyRememberBecomeTrustedAgain() throws IOException {
+        cluster = SimHttpCluster.start(
+                3,
+                Map.of(
+                        "replication.partitions",
+                        "8",
+                        "node.shards",
+                        "1",
+                        "storage.segment",
+                        "1MiB",
+                        "storage.compression",
+                        "false"));
+        for (int key = 0; key < 10_500; key++) {
+            cluster.data(0).send("PUT", "/v1/kv/b/small" + key + "?w=3", "x");
+        }
+        for (int key = 0; key < KEYS; key++) {
+            cluster.data(0).send("PUT", "/v1/kv/b/k" + key + "?w=3", value(key));
+        }
+        List.of(0, 1, 2).forEach(node -> cluster.admin(node).send("POST", "/v1/admin/compact", "{}"));
+        cluster.run(Duration.ofSeconds(20));
+        for (int node = 0; node < 3; node++) {
+            cluster.nodes().stop(node);
+            SimFiles disk = cluster.nodes().disk(node);
+            for (String segment : disk.list("log").subList(0, 3)) {
+                disk.delete("log/" + segment);
+            }
+        }
+
+        cluster.startNodes(0, 1, 2);
+        cluster.run(Duration.ofMinutes(2));
+
+        assertThat(status().path("troubles").findValuesAsText("reason"))
+                .contains("failing-key")
+                .doesNotContain("untrusted");
+    }
+
     private static void deleteIndex(SimFiles disk) throws IOException {
         for (String group : disk.list("index")) {
             for (String file : disk.list("index/" + group)) {

@@ -68,7 +68,7 @@ final class DamageSweep {
             return;
         }
         boolean isLast = index == partitions.length;
-        boolean mustWait = isLast ? waiting.isEmpty() : damaged.pendingCount() > DamagedRecords.MAX_PENDING / 2;
+        boolean mustWait = isLast ? waiting.isEmpty() : damaged.hasBacklog();
         if (mustWait && damaged.hasRepairable()) {
             ports.timers().schedule(RETRY_MILLIS, () -> step(index, after));
         } else if (!isLast) {

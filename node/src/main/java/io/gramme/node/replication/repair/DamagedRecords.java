@@ -26,12 +26,16 @@ public final class DamagedRecords {
     /** The records without an intact copy. They are retried last, in case an operator restores an owner's files. */
     private final Map<Key, Integer> unrepairable = new LinkedHashMap<>();
 
+    /** Delays all repairs, because an owner has not responded. */
+    private final Pause ownerPause = new Pause();
+
+    /** Delays only the retries of unrepairable records. */
+    private final Pause unrepairablePause = new Pause();
+
     private @Nullable RecordStore records;
     private @Nullable RecordRepair repair;
     private IntConsumer onVoteLost = partition -> {};
     private boolean busy;
-    private boolean backingOff;
-    private int retries;
 
     /** Receives the result of repairing a damaged record. */
     public interface Listener {
@@ -80,6 +84,15 @@ public final class DamagedRecords {
         return pending.size() + unrepairable.size();
     }
 
+    /** Whether the queue is half full. Unrepairable records do not count, because they may stay for ever. */
+    boolean hasBacklog() {
+        return pending.size() > MAX_PENDING / 2;
+    }
+
+    boolean canRememberUnrepairable() {
+        return unrepairable.size() < MAX_PENDING;
+    }
+
     /** Whether a waiting record has another owner that may have an intact copy. */
     boolean hasRepairable() {
         Ring ring = ports.views().current().ring();
@@ -91,7 +104,8 @@ public final class DamagedRecords {
     private void repairNext() {
         RecordStore store = records;
         Map<Key, Integer> queue = pending.isEmpty() ? unrepairable : pending;
-        if (busy || backingOff || queue.isEmpty() || store == null) {
+        boolean paused = ownerPause.active || (pending.isEmpty() && unrepairablePause.active);
+        if (busy || paused || queue.isEmpty() || store == null) {
             return;
         }
         busy = true;
@@ -115,32 +129,37 @@ public final class DamagedRecords {
         unrepairable.remove(key);
         if (result == Result.WAITING) {
             pending.put(key, partition);
-            backOff();
+            ownerPause.start();
             return;
         }
+        ownerPause.retries = 0;
         if (result == Result.NO_INTACT_COPY) {
-            if (unrepairable.size() < MAX_PENDING) {
+            if (canRememberUnrepairable()) {
                 unrepairable.put(key, partition);
             }
-            if (pending.isEmpty()) {
-                backOff();
-            } else {
-                repairNext();
+            unrepairablePause.start();
+        } else {
+            unrepairablePause.retries = 0;
+            if (result != Result.NOT_OWNED) {
+                listener.onRepaired(partition, result == Result.REPAIRED);
             }
-            return;
-        }
-        retries = 0;
-        if (result != Result.NOT_OWNED) {
-            listener.onRepaired(partition, result == Result.REPAIRED);
         }
         repairNext();
     }
 
-    private void backOff() {
-        backingOff = true;
-        ports.timers().schedule(BACKOFF_MILLIS.delay(retries++), () -> {
-            backingOff = false;
-            repairNext();
-        });
+    /** An exponential backoff with at most one timer. */
+    private final class Pause {
+        private boolean active;
+        private int retries;
+
+        void start() {
+            if (!active) {
+                active = true;
+                ports.timers().schedule(BACKOFF_MILLIS.delay(retries++), () -> {
+                    active = false;
+                    repairNext();
+                });
+            }
+        }
     }
 }

@@ -152,6 +152,17 @@ public final class ShardRepair implements Scrubber.Listener {
         antiEntropy.markDue(partition);
     }
 
+    /**
+     * Repairs a record that a read has found unreadable, unless a failure could not be remembered. A repair reads the
+     * other owners' copies, so the owners would otherwise start each other's repairs of that record for ever. The sweep
+     * and the scrub visit each record once, and still queue it.
+     */
+    public void onReadFailed(int partition, Key key, String reason) {
+        if (damagedRecords.canRememberUnrepairable()) {
+            onDamage(partition, key, reason);
+        }
+    }
+
     @Override
     public void onDamage(int partition, Key key, String reason) {
         if (damagedRecords.enqueue(partition, key)) {
