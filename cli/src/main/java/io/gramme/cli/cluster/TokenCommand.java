@@ -94,15 +94,23 @@ public final class TokenCommand {
     /** Returns the lists of these members and of the running nodes that have not joined the ring, by name. */
     private Map<String, JsonNode> fetchLists(AdminClient admin, List<Member> members) {
         List<Member> nodes = new ArrayList<>(members);
-        admin.fetchStatus().unjoined().stream().filter(Member::isAlive).forEach(nodes::add);
+        nodes.addAll(admin.fetchStatus().unjoined());
         Map<String, JsonNode> lists = new TreeMap<>();
         for (Member node : nodes) {
-            CliResponse response = admin.connectTo(node).get(ROUTE);
-            if (response.problemType().equals("no-such-route")) {
-                cli.console()
-                        .warn(node.name() + " runs an older release that accepts only the tokens in its configuration");
-            } else {
-                lists.put(node.name(), response.orFail().json().path("tokens"));
+            try {
+                CliResponse response = admin.connectTo(node).get(ROUTE);
+                if (response.problemType().equals("no-such-route")) {
+                    cli.console()
+                            .warn(node.name()
+                                    + " runs an older release that accepts only the tokens in its configuration");
+                } else {
+                    lists.put(node.name(), response.orFail().json().path("tokens"));
+                }
+            } catch (CommandFailure failure) {
+                if (members.contains(node)) {
+                    throw failure;
+                }
+                cli.console().warn("the tokens of " + node.name() + " were not checked: " + failure.getMessage());
             }
         }
         return lists;

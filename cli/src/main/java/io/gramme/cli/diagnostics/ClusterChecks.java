@@ -90,7 +90,7 @@ public final class ClusterChecks {
             Map<String, List<String>> nodesByProblem,
             Map<String, List<String>> nodesByVersion) {
         List<Finding> findings = new ArrayList<>();
-        for (Member member : cluster.unjoined().stream().filter(Member::isAlive).toList()) {
+        for (Member member : cluster.unjoined()) {
             try {
                 AdminClient node = admin.connectTo(member);
                 addVersion(member.name(), node, nodesByVersion);

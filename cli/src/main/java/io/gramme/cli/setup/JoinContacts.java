@@ -36,12 +36,17 @@ final class JoinContacts {
                     .send(node.adminUri(), CliRequest.get(Membership.ROUTE))
                     .orFail()
                     .json());
-            return Stream.concat(membership.members().stream(), membership.unjoined().stream())
-                    .sorted(Comparator.comparing(member -> !member.isAlive()))
-                    .toList();
+            return runningFirst(membership);
         } catch (CommandFailure unavailable) {
             return List.of();
         }
+    }
+
+    static List<Member> runningFirst(Membership membership) {
+        return Stream.concat(membership.members().stream(), membership.unjoined().stream())
+                .sorted(Comparator.comparing(
+                        node -> !node.isAlive() && !membership.unjoined().contains(node)))
+                .toList();
     }
 
     /**

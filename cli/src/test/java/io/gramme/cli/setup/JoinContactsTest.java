@@ -3,6 +3,7 @@ package io.gramme.cli.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.cli.api.Member;
+import io.gramme.cli.api.Membership;
 import io.gramme.cli.certificates.CertificateAuthority;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.setup.ClusterInventory.Machine;
@@ -30,6 +31,16 @@ class JoinContactsTest {
 
     private NodeSetup add(String host) {
         return inventory.createSetup(inventory.add(host, null, null));
+    }
+
+    @Test
+    void prefersASpareToADeadMember() {
+        Member dead = Member.of(Json.object().put("state", "dead"));
+        Member alive = Member.of(Json.object().put("state", "alive"));
+        List<Member> spares = nodes(3);
+
+        assertThat(JoinContacts.runningFirst(new Membership(List.of(dead, alive), spares, List.of())))
+                .containsExactly(alive, spares.get(0), dead);
     }
 
     @Test
