@@ -2,6 +2,9 @@ package io.gramme.cli.cluster;
 
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
+import io.gramme.cli.api.ClusterStatus;
+import io.gramme.cli.api.Member;
 import io.gramme.cli.api.NodeTask;
 import io.gramme.cli.api.StopPermission;
 import io.gramme.cli.api.StopPermission.ForceOption;
@@ -59,9 +62,32 @@ final class DrainCommand implements Callable<Integer> {
         AdminClient admin = AdminClient.ofExactNode(cli, node);
         if (action.equals("drain") && !force.isSet) {
             StopPermission.require(() -> StopPermission.refusal(admin, null));
+            warnIfOnlyMember(admin);
         }
         Task task = NodeTask.run(cli, admin, "/v1/admin/" + action, Json.object());
         cli.console().document(task.document(), () -> task.node() + ": " + task.detailOr(action + " is done") + "\n");
         return ExitCodes.OK;
+    }
+
+    /** The only member of a region may stop, and may be drained before a restart, but a drain does not end by itself. */
+    private void warnIfOnlyMember(AdminClient admin) {
+        CliResponse response = admin.get(ClusterStatus.ROUTE);
+        if (!response.isSuccess()) {
+            return;
+        }
+        ClusterStatus status = ClusterStatus.of(response.json());
+        for (Member self : status.members()) {
+            if (self.name().equals(status.node())
+                    && status.members().stream()
+                                    .filter(member -> member.region().equals(self.region()))
+                                    .count()
+                            == 1) {
+                String scope = self.region().isEmpty() ? "the cluster" : "region " + self.region();
+                cli.console()
+                        .warn(self.name() + " is the only member of " + scope
+                                + ", whose requests fail until you restart it or run gramme node undrain "
+                                + self.name());
+            }
+        }
     }
 }

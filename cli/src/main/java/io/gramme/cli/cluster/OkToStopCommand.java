@@ -2,6 +2,7 @@ package io.gramme.cli.cluster;
 
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.ClusterStatus;
 import io.gramme.cli.api.Member;
 import io.gramme.cli.api.StopPermission;
@@ -23,6 +24,8 @@ import picocli.CommandLine.Parameters;
             "Exits with 10 and names the cause if it cannot. With --timeout, it waits that long for a yes."
         })
 final class OkToStopCommand implements Callable<Integer> {
+    private static final int LEVEL_WITH_LINK_REPORTS = 8;
+
     private final CliContext cli;
 
     @Parameters(
@@ -63,7 +66,19 @@ final class OkToStopCommand implements Callable<Integer> {
         if (!refusal.isEmpty()) {
             throw new CommandFailure(ExitCodes.UNHEALTHY, refusal, "gramme cluster status");
         }
+        warnOfUncheckedLinks(cli, admin);
         cli.console().reportSuccess((each ? "any one member" : name) + " can stop now");
         return ExitCodes.OK;
+    }
+
+    /** Warns while a member runs a release that does not report its links. */
+    static void warnOfUncheckedLinks(CliContext cli, AdminClient admin) {
+        CliResponse response = admin.get(FeatureLevel.ROUTE);
+        if (response.isSuccess() && FeatureLevel.of(response.json()).maxSupported() < LEVEL_WITH_LINK_REPORTS) {
+            cli.console()
+                    .warn(
+                            "links of nodes with a release before 0.8.0 are not checked, and a stop can cause an outage if one"
+                                    + " is cut; run gramme doctor first, which reports such links");
+        }
     }
 }

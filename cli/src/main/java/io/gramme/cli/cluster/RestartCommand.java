@@ -2,6 +2,7 @@ package io.gramme.cli.cluster;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
 import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.api.StopPermission.ForceOption;
@@ -73,6 +74,9 @@ final class RestartCommand implements Callable<Integer> {
                     .forEach(spare -> cli.console()
                             .warn(spare.name()
                                     + " has not joined the ring and is not restarted; restart it on its machine"));
+        }
+        if (!force.isSet) {
+            OkToStopCommand.warnOfUncheckedLinks(cli, AdminClient.of(cli));
         }
         if (dryRun || plan.toRestart().isEmpty()) {
             cli.console().document(document(plan, template), () -> formatPlan(plan, template));

@@ -33,7 +33,7 @@ class StatusFactsIT {
     private void report(String conditions, String troubles) {
         String status = ("{'node':'n1','troubles':[%3$s],"
                         + "'members':[{'id':'a','name':'n1','state':'alive','admin':'%1$s','conditions':[%2$s]}],"
-                        + "'withoutSeat':[{'id':'b','name':'s1','state':'alive','admin':'%1$s'}]}")
+                        + "'withoutSeat':[{'id':'b','name':'s1','admin':'%1$s'}]}")
                 .formatted(node.address(), conditions, troubles)
                 .replace('\'', '"');
         node.on("GET /v1/ring", 200, Map.of(), status).on("GET /v1/admin/cluster", 200, Map.of(), status);
@@ -51,6 +51,46 @@ class StatusFactsIT {
     @Test
     void aRollingRestartNamesTheSparesThatItOmits() {
         assertThat(run("cluster restart --dry-run --command true").err()).contains("s1 has not joined the ring");
+    }
+
+    @Test
+    void aSpareThatFailsDoesNotPreventTheListOfTokens() {
+        node.on("GET /v1/admin/tokens", 200, Map.of(), "{\"tokens\":[]}")
+                .on("GET /v1/admin/tokens?node=b", 403, Map.of(), "{}");
+
+        InProcessCli.Result result = run("token list");
+
+        assertThat(result.code()).isZero();
+        assertThat(result.err()).contains("the tokens of s1 were not checked");
+    }
+
+    @Test
+    void theStopCheckWarnsWhileAMemberCannotReportItsLinks() {
+        for (String command : List.of("node ok-to-stop n1", "cluster restart --dry-run --command true")) {
+            node.on("GET /v1/admin/upgrade", 200, Map.of(), "{\"level\":7,\"possible\":7}");
+            assertThat(run(command).err()).contains("links of nodes with a release before 0.8.0 are not checked");
+            node.on("GET /v1/admin/upgrade", 200, Map.of(), "{\"level\":7,\"possible\":8}");
+            assertThat(run(command).err()).doesNotContain("not checked");
+        }
+    }
+
+    @Test
+    void aDrainWarnsIfNoOtherMemberServesTheRegion() {
+        node.on("POST /v1/admin/drain", 200, Map.of(), "{\"state\":\"done\"}");
+        for (String region : List.of("eu", "us")) {
+            String status = "{'node':'n1','members':[{'name':'n1','region':'us'},{'name':'n2','region':'%s'}]}";
+            node.on(
+                    "GET /v1/admin/cluster",
+                    200,
+                    Map.of(),
+                    status.formatted(region).replace('\'', '"'));
+
+            InProcessCli.Result result = run("node drain");
+
+            assertThat(result.code()).isZero();
+            assertThat(result.err().contains("n1 is the only member of region us"))
+                    .isEqualTo(region.equals("eu"));
+        }
     }
 
     @Test

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether members may stop now. They may unless a request that succeeds at present would then fail, on any
- * other member or on all of them. A member that is hung or cut off can therefore always stop. Pure.
+ * other member or on all of them. A member that is hung or cut off therefore passes this check. Pure.
  */
 final class StopCheck {
     private static final Set<Condition> HARMFUL = EnumSet.of(
