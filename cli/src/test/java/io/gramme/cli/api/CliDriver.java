@@ -52,23 +52,27 @@ public final class CliDriver {
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             JsonNode call = Json.read(line.getBytes(UTF_8));
-            ObjectNode response = Json.object().put("id", call.path("id").asLong());
-            try {
-                response.set(
-                        "ok",
-                        clients.computeIfAbsent(call.path("client").asText(), name -> new CliDriver(call))
-                                .execute(call));
-            } catch (CommandFailure failure) {
-                String message = String.valueOf(failure.getMessage());
-                String type =
-                        message.replaceFirst("(?s)(?:.*\\s)?([a-z]+(?:-[a-z]+)+|draining|unauthorized): .*", "$1");
-                response.putObject("error")
-                        .put("type", type.equals(message) ? "transport" : type)
-                        .put("outcome", message.contains("the outcome is unknown") ? "unknown" : "none")
-                        .put("message", message);
-            }
-            System.out.println(Json.compact(response));
+            CliDriver client = clients.computeIfAbsent(call.path("client").asText(), name -> new CliDriver(call));
+            // Several cases run at once, and the retries of one must not delay the others.
+            Thread thread = new Thread(() -> client.respond(call));
+            thread.setDaemon(true);
+            thread.start();
         }
+    }
+
+    private synchronized void respond(JsonNode call) {
+        ObjectNode response = Json.object().put("id", call.path("id").asLong());
+        try {
+            response.set("ok", execute(call));
+        } catch (CommandFailure failure) {
+            String message = String.valueOf(failure.getMessage());
+            String type = message.replaceFirst("(?s)(?:.*\\s)?([a-z]+(?:-[a-z]+)+|draining|unauthorized): .*", "$1");
+            response.putObject("error")
+                    .put("type", type.equals(message) ? "transport" : type)
+                    .put("outcome", message.contains("the outcome is unknown") ? "unknown" : "none")
+                    .put("message", message);
+        }
+        System.out.println(Json.compact(response));
     }
 
     private JsonNode execute(JsonNode call) {
