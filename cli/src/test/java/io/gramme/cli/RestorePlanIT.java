@@ -47,14 +47,36 @@ class RestorePlanIT extends FakeNodeRestore {
                 .contains("the restore is incomplete");
     }
 
-    /** The second member reports its own limit, or is down. */
     @ParameterizedTest
-    @CsvSource({"alive, 33554432, replace b/k", "alive, 11000, (11000 bytes)", "dead, 33554432, (17825792 bytes)"})
+    @CsvSource({"alive, 33554432, replace b/k", "alive, 11000, (11000 bytes)", "dead, 33554432, replace b/k"})
     void overwritesAKeyOnlyWithSiblingsThatEveryMemberCanStore(String state, int limit, String expected)
             throws IOException {
-        String large = sibling("a".repeat(state.equals("dead") ? 9 << 20 : 6_000), BEFORE);
+        String large = sibling("a".repeat(6_000), BEFORE);
         backup.commit(BEFORE, event("b", "k", large + "," + large));
         setLiveKeys("{'key':'k','siblings':[" + sibling("live", ACCIDENT) + "]}");
+        givenSecondMember(state, limit);
+
+        assertThat(restore("b --in-place --dry-run -v --at " + BEFORE).err()).contains(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void advisesResumingIfSiblingsMayNotFitOnAMemberThatIsDown(boolean areSaved) throws IOException {
+        String half = sibling("a".repeat(9 << 20), BEFORE);
+        String large = half + "," + half;
+        backup.commit(BEFORE, event("b", "k", areSaved ? large : sibling("old", BEFORE)));
+        setLiveKeys("{'key':'k','siblings':[" + (areSaved ? sibling("live", ACCIDENT) : large) + "]}");
+        givenSecondMember("dead", 32 << 20);
+
+        Result result = restore("b --in-place --no-undo -y --at " + BEFORE);
+
+        assertThat(result.code()).isNotZero();
+        assertThat(result.err())
+                .contains("conflict: b/k", "no response from n2", "once n2 can be reached, run gramme backup restore")
+                .doesNotContain("gramme resolve");
+    }
+
+    private void givenSecondMember(String state, int limit) {
         String member = "{'id':'%s','name':'n%1$s','state':'%s','data':'%3$s','admin':'%3$s'}";
         on(
                 "GET /v1/ring",
@@ -64,8 +86,6 @@ class RestorePlanIT extends FakeNodeRestore {
                                 member.formatted(2, state, node.address())));
         on("GET /v1/admin/backup/source", "{'time':" + NOW + ",'maxRecordBytes':33554432}");
         on("GET /v1/admin/backup/source?node=2", "{'time':" + NOW + ",'maxRecordBytes':" + limit + "}");
-
-        assertThat(restore("b --in-place --dry-run -v --at " + BEFORE).err()).contains(expected);
     }
 
     @Test

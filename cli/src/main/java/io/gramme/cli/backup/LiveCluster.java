@@ -53,7 +53,7 @@ final class LiveCluster {
     private static final int PAGE_SIZE = 500;
 
     /** The size of a record that a node can store, whatever its heap is. */
-    private static final long COMMON_RECORD_BYTES = 17 << 20;
+    static final long COMMON_RECORD_BYTES = 17 << 20;
 
     private final CliContext cli;
     private final NodeHttp http;
@@ -62,7 +62,7 @@ final class LiveCluster {
     private final BatchNodes batchNodes;
     private volatile long clockOffsetMillis;
     private volatile long maxRecordBytes = 32 << 20;
-    private long sharedRecordBytes;
+    private @Nullable RecordLimit recordLimit;
 
     LiveCluster(CliContext cli) {
         this.cli = cli;
@@ -126,26 +126,41 @@ final class LiveCluster {
         return maxRecordBytes;
     }
 
-    /** The size of the largest record that every member can store. The first call queries the members. */
-    synchronized long sharedRecordBytes() {
-        if (sharedRecordBytes == 0) {
+    /**
+     * The size of the largest record that every responding member can store.
+     *
+     * @param silentMembers the names of the other members, which may store only {@link #COMMON_RECORD_BYTES}
+     */
+    record RecordLimit(long bytes, List<String> silentMembers) {}
+
+    /** The first call queries the members. */
+    synchronized RecordLimit recordLimit() {
+        if (recordLimit == null) {
             List<Member> members = Json.list(ring.path("members"), Member::of);
-            sharedRecordBytes =
-                    ConcurrentQueries.queryAll(
-                                    members, MEMBER_TIMEOUT, this::recordBytesOf, silent -> COMMON_RECORD_BYTES)
-                            .stream()
-                            .reduce(maxRecordBytes, Math::min);
+            List<RecordLimit> limits = ConcurrentQueries.queryAll(members, MEMBER_TIMEOUT, this::limitOf, this::silent);
+            recordLimit = new RecordLimit(
+                    limits.stream().map(RecordLimit::bytes).reduce(maxRecordBytes, Math::min),
+                    limits.stream()
+                            .flatMap(limit -> limit.silentMembers().stream())
+                            .toList());
         }
-        return sharedRecordBytes;
+        return recordLimit;
     }
 
-    private long recordBytesOf(Member member) {
-        try {
-            JsonNode source = member.isAlive() ? admin.connectTo(member).fetch(BackupRoutes.SOURCE) : Json.object();
-            return source.path("maxRecordBytes").asLong(COMMON_RECORD_BYTES);
-        } catch (CommandFailure unreachable) {
-            return COMMON_RECORD_BYTES;
+    private RecordLimit limitOf(Member member) {
+        if (!member.isAlive()) {
+            return silent(member);
         }
+        try {
+            JsonNode source = admin.connectTo(member).fetch(BackupRoutes.SOURCE);
+            return new RecordLimit(source.path("maxRecordBytes").asLong(COMMON_RECORD_BYTES), List.of());
+        } catch (CommandFailure unreachable) {
+            return silent(member);
+        }
+    }
+
+    private RecordLimit silent(Member member) {
+        return new RecordLimit(Long.MAX_VALUE, List.of(member.name()));
     }
 
     long timeMillis() {

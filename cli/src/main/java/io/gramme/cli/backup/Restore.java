@@ -55,7 +55,7 @@ final class Restore {
                     shiftMillis,
                     newFence,
                     job.cluster.majority(),
-                    job.cluster::sharedRecordBytes);
+                    job.cluster::recordLimit);
             try (RestorePlan plan = new RestorePlan(rules, job.console)) {
                 if (comparison.savedEntries >= MIN_ENTRIES_TO_OVERLAP && acceptsAnyPlan()) {
                     unplanned = table;
@@ -143,12 +143,14 @@ final class Restore {
             throw new CommandFailure(
                     ExitCodes.ERROR,
                     "the restore is incomplete: the keys with a conflict do not have their saved state",
-                    remedy(conflicts));
+                    remedy(plan, conflicts));
         }
     }
 
-    private String remedy(Conflicts conflicts) {
-        if (conflicts.keys == conflicts.oversizedKeys) {
+    private String remedy(RestorePlan plan, Conflicts conflicts) {
+        if (!plan.awaitedMembers.isEmpty()) {
+            return "once " + plan.awaitedMembers + " can be reached, run " + job.resume;
+        } else if (conflicts.keys == conflicts.oversizedKeys) {
             return "read the saved values with gramme backup export, and put one value into each of these keys"
                     + ": gramme resolve, then gramme put --replace";
         } else if (job.note.keepsKeys) {

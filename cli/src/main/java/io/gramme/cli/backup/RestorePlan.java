@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,6 @@ final class RestorePlan implements Closeable {
      * @param shiftMillis moves the saved expiry times to the start of the first run; each write moves them further
      * @param newFence replaces every fence that is not 0, unless it is 0 itself
      * @param majority the owners that must store each write
-     * @param maxRecordBytes the size of a record that every member can store
      */
     record Rules(
             RestoreCommand command,
@@ -53,7 +53,7 @@ final class RestorePlan implements Closeable {
             long shiftMillis,
             long newFence,
             int majority,
-            LongSupplier maxRecordBytes) {}
+            Supplier<LiveCluster.RecordLimit> recordLimit) {}
 
     private final Rules rules;
     private final Console console;
@@ -73,6 +73,9 @@ final class RestorePlan implements Closeable {
 
     /** Those of them whose saved siblings do not fit into a record. */
     long oversizedKeys;
+
+    /** The members whose unknown limit has caused a conflict, or an empty string. */
+    String awaitedMembers = "";
 
     RestorePlan(Rules rules, Console console) {
         this.rules = rules;
@@ -99,18 +102,8 @@ final class RestorePlan implements Closeable {
         RestoreAction action = rules.later == null
                 ? RestoreAction.decide(saved, mayOverwrite ? null : List.of(), live, false)
                 : rules.later.decide(key, row, saved, live, rules);
-        if (action == RestoreAction.REPLACE && StoredValue.mayExceed(saved, rules.maxRecordBytes.getAsLong())) {
-            // The first write would remove live siblings that the later ones cannot write back.
-            oversizedKeys++;
-            refuse(
-                    key,
-                    "its saved siblings exceed the largest record (" + rules.maxRecordBytes.getAsLong()
-                            + " bytes), so it is left as it is");
-            return;
-        }
         boolean overwrites = action == RestoreAction.REPLACE || action == RestoreAction.DELETE;
-        if (overwrites && StoredValue.mayExceed(live, rules.maxRecordBytes.getAsLong())) {
-            refuse(key, "its live siblings exceed the largest record, so it is left as it is; run gramme resolve");
+        if (overwrites && refuseIfTooLarge(key, saved, live)) {
             return;
         }
         if (action == RestoreAction.KEEP) {
@@ -137,6 +130,31 @@ final class RestorePlan implements Closeable {
             changedKeys++;
             changedStrongKeys += key.strong() ? 1 : 0;
         }
+    }
+
+    /** The first write of an overwrite removes the live siblings, so the later ones must not fail for their size. */
+    private boolean refuseIfTooLarge(KeyId key, List<StoredValue> saved, List<StoredValue> live) {
+        LiveCluster.RecordLimit limit = rules.recordLimit.get();
+        if (StoredValue.mayExceed(saved, limit.bytes())) {
+            oversizedKeys++;
+            refuse(
+                    key,
+                    "its saved siblings exceed the largest record (" + limit.bytes()
+                            + " bytes), so it is left as it is");
+        } else if (StoredValue.mayExceed(live, limit.bytes())) {
+            refuse(key, "its live siblings exceed the largest record, so it is left as it is; run gramme resolve");
+        } else if (!limit.silentMembers().isEmpty()
+                && (StoredValue.mayExceed(saved, LiveCluster.COMMON_RECORD_BYTES)
+                        || StoredValue.mayExceed(live, LiveCluster.COMMON_RECORD_BYTES))) {
+            awaitedMembers = String.join(", ", limit.silentMembers());
+            refuse(
+                    key,
+                    "its siblings may not fit on every member (no response from " + awaitedMembers
+                            + "), so it is left as it is");
+        } else {
+            return false;
+        }
+        return true;
     }
 
     private static long bytesOf(List<StoredValue> values) {
