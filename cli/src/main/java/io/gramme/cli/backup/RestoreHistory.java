@@ -45,7 +45,7 @@ final class RestoreHistory {
 
     /** Newest first. */
     List<Run> runs() {
-        Properties saved = file.load();
+        Properties saved = file.loadAtAnyAge();
         return saved.stringPropertyNames().stream()
                 .flatMap(start -> parse(start, saved.getProperty(start, "")).stream())
                 .sorted(Comparator.comparingLong(Run::startMillis).reversed())

@@ -50,7 +50,7 @@ final class RestoreNote {
     /** @param job has absolute times, so that an old note never changes the meaning of a relative time */
     RestoreNote(Console console, long nowMillis, @Nullable ResumeToken token, String... job) {
         checkpoint = new ResumeCheckpoint(console, "restore", job);
-        Properties saved = checkpoint.load();
+        Properties saved = checkpoint.loadAtAnyAge();
         long startedMillis = token == null ? millisOf(saved, "started") : token.startMillis();
         boolean isRecent = nowMillis - Math.max(startedMillis, millisOf(saved, "lastRun")) < RESUME_MILLIS;
         isResuming = startedMillis > 0 && (isRecent || token != null);
@@ -104,7 +104,7 @@ final class RestoreNote {
 
     /** Records the {@link #retiringBucket} for the next run. Call it only after {@link #keepSaved} has ended. */
     void saveRetiring(String bucket) {
-        Properties note = checkpoint.load();
+        Properties note = checkpoint.loadAtAnyAge();
         note.setProperty("retiring", bucket);
         checkpoint.save(note);
     }

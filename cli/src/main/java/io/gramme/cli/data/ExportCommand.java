@@ -25,6 +25,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -101,6 +102,9 @@ public final class ExportCommand implements Callable<Integer> {
 
     /** Only an export to a file has a checkpoint, unless it writes bare records. */
     private @Nullable ResumeCheckpoint checkpoint;
+
+    /** When the first run began, which is the earliest time at which a key of the file was read. */
+    private String started = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
 
     private @Nullable Path partialFile;
     private long keys;
@@ -203,20 +207,16 @@ public final class ExportCommand implements Callable<Integer> {
         if (checkpoint == null || !Files.exists(partial)) {
             return new Properties();
         }
-        Properties saved = checkpoint.load();
+        Properties saved = checkpoint.load(MAX_RESUME_AGE);
         if (!ResumeCheckpoint.tailHash(partial, countIn(saved, "bytes")).equals(saved.getProperty("end"))) {
             return new Properties();
         }
-        String reason;
-        if (checkpoint.savedAt().plus(MAX_RESUME_AGE).isBefore(Instant.now())) {
-            reason = "stopped over an hour ago, at " + checkpoint.savedAt();
-        } else if (Boolean.parseBoolean(saved.getProperty("withItems")) != withItems) {
-            reason = withItems ? "omitted items" : "included items";
-        } else {
-            return saved;
+        if (Boolean.parseBoolean(saved.getProperty("withItems")) != withItems) {
+            String difference = withItems ? "omitted items" : "included items";
+            cli.console().note("starting over, because the interrupted export " + difference);
+            return new Properties();
         }
-        cli.console().note("starting over, because the interrupted export " + reason);
-        return new Properties();
+        return saved;
     }
 
     /** A misspelt name or filter selects nothing, so only an empty bucket with settings replaces a file with nothing. */
@@ -313,6 +313,7 @@ public final class ExportCommand implements Callable<Integer> {
         long length = Files.size(partialFile);
         Properties properties = new Properties();
         properties.setProperty(cursorProperty(scope), cursor);
+        properties.setProperty("started", started);
         properties.setProperty("keys", Long.toString(keys));
         properties.setProperty("items", Long.toString(items));
         properties.setProperty("strongKeys", Long.toString(strongKeys));
@@ -333,10 +334,12 @@ public final class ExportCommand implements Callable<Integer> {
         items = countIn(saved, "items");
         strongKeys = countIn(saved, "strongKeys");
         fullCoverage = saved.isEmpty() || Boolean.parseBoolean(saved.getProperty("full"));
-        if (checkpoint != null && !saved.isEmpty()) {
+        if (!saved.isEmpty()) {
+            // The checkpoints of release 0.7.0 have no start time.
+            started = saved.getProperty("started", "any earlier time");
             cli.console()
-                    .note("resuming after " + describeTotals() + ", which are as of " + checkpoint.savedAt()
-                            + " or earlier; to start over, delete " + partialFile + " first");
+                    .note("resuming after " + describeTotals() + ", which may date from " + started
+                            + "; to start over, delete " + partialFile + " first");
         }
         try (RecordWriter writer = records.isRequested() ? new RecordWriter(records, out, cli.console()) : null) {
             exportScopes(out, writer, saved);

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
@@ -39,18 +40,28 @@ public final class ResumeCheckpoint {
         this.file = CliDirectory.directory().resolve("progress").resolve(command + "-" + hash + ".properties");
     }
 
-    /** The checkpoint of an interrupted run; empty if there is none or it is unreadable. */
-    public Properties load() {
+    /**
+     * The checkpoint of an interrupted run; empty if there is none, or it is unreadable or too old.
+     *
+     * @param maxAge counts from the last {@link #save}, so that a run of any length can be resumed
+     */
+    public Properties load(Duration maxAge) {
+        Properties saved = loadAtAnyAge();
+        Instant savedAt = Instant.ofEpochMilli(file.toFile().lastModified()).truncatedTo(ChronoUnit.SECONDS);
+        if (!saved.isEmpty() && savedAt.plus(maxAge).isBefore(Instant.now())) {
+            console.note("starting over, because the interrupted run saved its progress too long ago, at " + savedAt);
+            return new Properties();
+        }
+        return saved;
+    }
+
+    /** Only for a caller that saves the cluster's times, and compares them itself. */
+    public Properties loadAtAnyAge() {
         try {
             return CliDirectory.read(file).orElseGet(Properties::new);
         } catch (CommandFailure unreadable) {
             return new Properties();
         }
-    }
-
-    /** The time of the last {@link #save}, in whole seconds. The checkpoint must exist. */
-    Instant savedAt() throws IOException {
-        return Files.getLastModifiedTime(file).toInstant().truncatedTo(ChronoUnit.SECONDS);
     }
 
     /** Saves a checkpoint. If that fails, the job continues with a warning but cannot be resumed. */

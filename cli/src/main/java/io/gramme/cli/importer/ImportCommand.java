@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
             "An lww bucket overwrites existing values. Elsewhere, a record, strong key or document with a different"
                     + " value stops the import, unless --skip-existing or --replace is given; the plain keys of an"
                     + " export become siblings.",
-            "To resume an import, run the same command again."
+            "To resume an import, run the same command again within a day."
         })
 public final class ImportCommand implements Callable<Integer> {
     /** Each write in flight may need a thread. */
@@ -63,9 +63,7 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Checks the file and shows its first records. Contacts no node.")
     boolean dryRun;
 
-    @Option(
-            names = "--skip-existing",
-            description = "Skips keys that already have a value (best effort), unless they only lack some siblings.")
+    @Option(names = "--skip-existing", description = "Skips keys that already have a value (best effort).")
     boolean skipExisting;
 
     @Option(
@@ -136,7 +134,7 @@ public final class ImportCommand implements Callable<Integer> {
         return format.hasRecords() ? "records" : "lines";
     }
 
-    /** An import resumes only for the same content, cluster and options. */
+    /** An import resumes only for the same content, cluster and conversion, however it treats existing keys. */
     private ResumeCheckpoint checkpointFor(ImportInput input, JsonNode ring) throws IOException {
         return new ResumeCheckpoint(
                 cli.console(),
@@ -144,7 +142,6 @@ public final class ImportCommand implements Callable<Integer> {
                 ResumeCheckpoint.contentHash(input.storedBytes("checksum")),
                 ring.path("cluster").asText(),
                 String.valueOf(bucket),
-                Boolean.toString(skipExisting),
                 format.fingerprint());
     }
 
@@ -168,7 +165,7 @@ public final class ImportCommand implements Callable<Integer> {
             }
             confirmOverwriting(lwwBuckets);
             ConfirmationPrompt.checkLifetime(cli, plan.ambiguousTtl());
-            ImportRun run = new ImportRun(checkpoint, inFlight, cli.console());
+            ImportRun run = new ImportRun(checkpoint, inFlight, skipExisting, cli.console());
             ImportWrites writes = new ImportWrites(
                     requests,
                     new ImportWrites.Settings(
@@ -183,7 +180,8 @@ public final class ImportCommand implements Callable<Integer> {
                         inFlightOr(BulkWriter.DEFAULT_WRITES_IN_FLIGHT));
             } catch (CommandFailure failure) {
                 if (writes.written.get() > 0) {
-                    reportStop(writes, failure.exitCode() != ExitCodes.CONFLICT);
+                    int code = failure.exitCode();
+                    reportStop(writes, code != ExitCodes.CONFLICT && code != ExitCodes.AUTH);
                 }
                 throw failure;
             }
@@ -231,6 +229,11 @@ public final class ImportCommand implements Callable<Integer> {
         cli.console().document(document, () -> text);
         if (writes.expired.get() > 0) {
             cli.console().note(writes.expired + " of them had expired");
+        }
+        if (writes.partialKeys.get() > 0) {
+            cli.console()
+                    .warn(writes.partialKeys + " skipped keys may have only some of their line's siblings; without"
+                            + " --skip-existing, the import adds the others, even those that clients have resolved");
         }
         if (writes.olderSiblings.get() > 0) {
             cli.console()

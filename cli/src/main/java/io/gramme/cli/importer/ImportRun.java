@@ -13,6 +13,7 @@ import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.ProgressBar;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * continues with single requests, which alone pause between attempts and report failures.
  */
 final class ImportRun {
+    private static final Duration MAX_RESUME_AGE = Duration.ofDays(1);
     private static final long CHECKPOINT_RECORDS = 500;
     private static final long CHECKPOINT_NANOS = 250_000_000;
     private static final int OPERATION_BYTES = 200;
@@ -43,6 +45,7 @@ final class ImportRun {
     private final ResumeCheckpoint checkpoint;
     private final Console console;
     private final int maxInFlight;
+    private final boolean skipExisting;
     private final Semaphore recordPermits;
     private final Semaphore bytePermits = new Semaphore(MAX_BYTES_IN_FLIGHT);
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -58,13 +61,13 @@ final class ImportRun {
     private long checkpointDueNanos = System.nanoTime();
     private volatile boolean storedImplicitItems;
 
-    ImportRun(ResumeCheckpoint checkpoint, int maxInFlight, Console console) {
+    ImportRun(ResumeCheckpoint checkpoint, int maxInFlight, boolean skipExisting, Console console) {
         this.checkpoint = checkpoint;
         this.console = console;
         this.maxInFlight = maxInFlight;
+        this.skipExisting = skipExisting;
         this.recordPermits = new Semaphore(maxInFlight);
-        Properties saved = checkpoint.load();
-        // The checkpoints of release 0.7.0 have no start time.
+        Properties saved = checkpoint.load(MAX_RESUME_AGE);
         this.resumption = new ImportWrites.Resumption(
                 saved.isEmpty()
                         ? Instant.now()
@@ -107,10 +110,6 @@ final class ImportRun {
                         + " that field");
             }
             saveCheckpoint();
-        }
-        if (writes.failedToCompare) {
-            // A resumed run would assume that the import has written that key.
-            checkpoint.delete();
         }
         throwFirstFailure();
         checkpoint.delete();
@@ -250,11 +249,11 @@ final class ImportRun {
         }
     }
 
-    /** The checkpoint never passes a rejected record, because a token that cannot read could not detect it. */
+    /** The checkpoint never passes a rejected record or a skipped key, which a token that cannot read could not detect. */
     private void saveCheckpoint() {
         long records = completed.lastNumber();
         long line = completed.offset();
-        if (records > resumption.savedRecords() && firstRejection.get() == null) {
+        if (records > resumption.savedRecords() && firstRejection.get() == null && !skipExisting) {
             Properties properties = new Properties();
             properties.setProperty("started", Long.toString(resumption.started().toEpochMilli()));
             properties.setProperty("records", Long.toString(records));

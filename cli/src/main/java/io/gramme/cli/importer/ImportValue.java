@@ -156,18 +156,17 @@ record ImportValue(
     }
 
     /**
-     * Whether the value would expire after a time, or never.
+     * Whether the value would expire after a time, or never, if it were written now.
      *
-     * @param writeTime when a TTL begins
      * @param bucketTtl applies if the value has no expiry of its own
      */
-    boolean outlives(Instant time, Instant writeTime, @Nullable String bucketTtl) {
+    boolean outlives(Instant time, @Nullable String bucketTtl) {
         if (expires != null) {
             return expires.isAfter(time);
         }
         String lifetime = ttl == null ? bucketTtl : ttl;
         return lifetime == null
-                || writeTime.plusMillis(Units.parseMillis(lifetime)).isAfter(time);
+                || Instant.now().plusMillis(Units.parseMillis(lifetime)).isAfter(time);
     }
 
     /** Adds the value to a batch's put. */

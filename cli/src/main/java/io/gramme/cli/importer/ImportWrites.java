@@ -148,10 +148,9 @@ final class ImportWrites {
 
         /** Whether a stored sibling expires earlier than the line's values would. */
         private boolean expiresEarly(JsonNode stored) {
-            Instant writeTime = isSaved() ? settings.resumption().started() : Instant.now();
             return timesOf(stored, "expires")
                     .anyMatch(time ->
-                            values.stream().allMatch(value -> value.value().outlives(time, writeTime, bucketTtl)));
+                            values.stream().allMatch(value -> value.value().outlives(time, bucketTtl)));
         }
 
         /** Whether a stored value must be overwritten even if it is equal, so that the line does not expire early. */
@@ -221,7 +220,7 @@ final class ImportWrites {
         /** Returns whether the key still holds the line. */
         private boolean onRead(JsonNode stored) {
             readsFirst = false;
-            List<JsonNode> others = new ArrayList<>(Json.list(stored.path("siblings"), sibling -> sibling));
+            List<JsonNode> others = siblingsOf(stored);
             boolean isHeld = missing(target, values, others).isEmpty()
                     && (target == Target.SIBLINGS || others.isEmpty())
                     && !needsRenewal(stored);
@@ -246,9 +245,6 @@ final class ImportWrites {
     private final AtomicBoolean warnedOfSiblings = new AtomicBoolean();
     private final AtomicBoolean warnedOfNewerValues = new AtomicBoolean();
 
-    /** Whether the run has failed at an existing key, because the token cannot read it. */
-    volatile boolean failedToCompare;
-
     final AtomicLong written = new AtomicLong();
     final AtomicLong skipped = new AtomicLong();
 
@@ -264,6 +260,9 @@ final class ImportWrites {
     /** Of the skipped values, the older siblings that an lww bucket cannot hold. */
     final AtomicLong olderSiblings = new AtomicLong();
 
+    /** The skipped keys that have only some of their line's siblings, or that have several and cannot be read. */
+    final AtomicLong partialKeys = new AtomicLong();
+
     ImportWrites(ImportRequests requests, Settings settings, Console console) {
         this.requests = requests;
         this.settings = settings;
@@ -272,6 +271,10 @@ final class ImportWrites {
 
     Line prepare(ImportPlan.Entry entry) {
         return new Line(entry);
+    }
+
+    private static List<JsonNode> siblingsOf(JsonNode stored) {
+        return new ArrayList<>(Json.list(stored.path("siblings"), sibling -> sibling));
     }
 
     private static Stream<Instant> timesOf(JsonNode stored, String field) {
@@ -351,33 +354,40 @@ final class ImportWrites {
                 batched == Batched.KEY_EXISTS ? null : put(name, values.get(0), IF_ABSENT, batched == Batched.UNKNOWN);
         if (first != null && first.status() != ImportRequests.HTTP_PRECONDITION_FAILED) {
             requireStored(first);
-            boolean rewroteFirst = complete(line, values.subList(1, values.size()), first.header(CONTEXT));
-            written.addAndGet(rewroteFirst ? -1 : 0);
-        } else if (!line.canRead && settings.resumption().savedRecords() > 0) {
-            assumeImported(line);
-        } else if (settings.skipExisting() && (values.size() == 1 || !line.canRead)) {
-            skipped.addAndGet(values.size());
-        } else {
-            if (!line.canRead) {
-                failedToCompare = true;
+            completeNewKey(name, values, first.header(CONTEXT));
+        } else if (!line.canRead && line.isSaved()) {
+            if (!warnedOfToken.getAndSet(true)) {
+                console.warn(
+                        "the token cannot read, so the import assumes that its earlier keys still have their values");
             }
-            writeMissing(line, read(name));
+            importedEarlier.incrementAndGet();
+        } else if (settings.skipExisting()) {
+            skipped.addAndGet(values.size());
+            partialKeys.addAndGet(values.size() > 1 && (!line.canRead || hasOnlySomeSiblings(line)) ? 1 : 0);
+        } else {
+            writeMissing(line, readToCompare(line));
         }
     }
 
-    /** Passes an existing key that a resumed run cannot read. The earlier run also wrote beyond its checkpoint. */
-    private void assumeImported(Line line) {
-        if (!line.isSaved() && line.values.size() > 1) {
-            throw new RejectedRecord(
-                    ExitCodes.CONFLICT,
-                    "the interrupted import may have written only some of the key's siblings, and the token cannot read"
-                            + " them",
-                    "run the same command with a token that can read");
+    private boolean hasOnlySomeSiblings(Line line) {
+        List<JsonNode> stored = siblingsOf(read(line.entry.content().name()));
+        int missingCount = missing(line.target, line.values, stored).size();
+        return missingCount > 0 && missingCount < line.values.size();
+    }
+
+    private JsonNode readToCompare(Line line) {
+        try {
+            return read(line.entry.content().name());
+        } catch (CommandFailure failure) {
+            if (line.canRead || failure.exitCode() != ExitCodes.AUTH) {
+                throw failure;
+            }
+            throw new CommandFailure(
+                    ExitCodes.AUTH,
+                    "the key already exists, and the token cannot read it to compare the values",
+                    "use a token that can read, or pass --skip-existing (without --replace) to leave existing keys as"
+                            + " they are");
         }
-        if (!warnedOfToken.getAndSet(true)) {
-            console.warn("the token cannot read, so the import assumes that existing keys have the file's values");
-        }
-        importedEarlier.incrementAndGet();
     }
 
     /** The key's siblings and context; empty if it has no value. */
@@ -388,30 +398,27 @@ final class ImportWrites {
     }
 
     /**
-     * Adds the missing siblings to a key that has only values of the line. If the bucket requires a context, all
-     * siblings are written with that of the stored values, so they replace only those.
-     *
-     * @return whether the stored values were written again
+     * Adds the other siblings to a key that the first one created. If the bucket requires a context, all siblings are
+     * written with that of the first write, which covers no other value, so they replace only it.
      */
-    private boolean complete(Line line, List<ValueWithId> missing, @Nullable String context) {
-        if (missing.isEmpty()) {
-            return false;
+    private void completeNewKey(KeyName name, List<ValueWithId> values, @Nullable String context) {
+        if (values.size() == 1) {
+            return;
         }
-        KeyName name = line.entry.content().name();
-        CliResponse first = put(name, missing.get(0), Map.of());
-        if (first.status() != ImportRequests.HTTP_PRECONDITION_REQUIRED || context == null) {
-            requireStored(first);
-            writeSiblings(name, missing.subList(1, missing.size()), Map.of());
-            return false;
+        CliResponse second = put(name, values.get(1), Map.of());
+        if (second.status() != ImportRequests.HTTP_PRECONDITION_REQUIRED || context == null) {
+            requireStored(second);
+            writeSiblings(name, values.subList(2, values.size()), Map.of());
+        } else {
+            written.decrementAndGet();
+            writeSiblings(name, values.stream().map(ValueWithId::withNewId).toList(), Map.of(CONTEXT, context));
         }
-        writeSiblings(name, line.values.stream().map(ValueWithId::withNewId).toList(), Map.of(CONTEXT, context));
-        return true;
     }
 
     /** Writes the values that an existing key does not have yet. */
     private void writeMissing(Line line, JsonNode stored) {
         KeyName name = line.entry.content().name();
-        List<JsonNode> others = new ArrayList<>(Json.list(stored.path("siblings"), sibling -> sibling));
+        List<JsonNode> others = siblingsOf(stored);
         List<ValueWithId> missing = missing(line.target, line.values, others);
         int heldCount = line.values.size() - missing.size();
         if (line.target == Target.SIBLINGS) {
@@ -422,19 +429,11 @@ final class ImportWrites {
                         + InputErrors.quote(name.toString()) + " keep their stored values, with their expiry, as"
                         + " siblings; for only the exported values, import into an empty bucket");
             }
-            if (others.isEmpty()) {
-                boolean rewroteAll =
-                        complete(line, missing, stored.path("context").textValue());
-                skipped.addAndGet(rewroteAll ? 0 : heldCount);
-            } else if (settings.skipExisting()) {
-                skipped.addAndGet(line.values.size());
-            } else {
-                skipped.addAndGet(heldCount);
-                writeSiblings(name, missing, Map.of());
-            }
+            skipped.addAndGet(heldCount);
+            writeSiblings(name, missing, Map.of());
         } else if (missing.isEmpty() && others.isEmpty() && !line.needsRenewal(stored)) {
             skipped.addAndGet(heldCount);
-        } else if (!settings.replace() && line.isSuperseded(stored)) {
+        } else if (!settings.replace() && !others.isEmpty() && line.isSuperseded(stored)) {
             if (!warnedOfNewerValues.getAndSet(true)) {
                 console.warn(
                         "keys such as " + InputErrors.quote(name.toString()) + " have changed since the interrupted"

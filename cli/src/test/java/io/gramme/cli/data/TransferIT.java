@@ -321,7 +321,23 @@ class TransferIT {
         assertThat(run("export", "b", file.toString())).isZero();
 
         assertThat(Files.readAllLines(file)).hasSize(keptLines);
-        assertThat(stderr()).contains(note, interrupted.toString());
+        assertThat(stderr()).contains(note);
+        assertThat(stderr().contains(interrupted.toString())).isEqualTo(keptLines == 0);
+    }
+
+    @Test
+    void anExportThatIsResumedRepeatedlyReportsTheStartOfItsFirstRun() throws IOException {
+        Path file = failExportOnSecondPage(Map.of());
+        try (Stream<Path> checkpoints = Files.list(dir.resolve("home/progress"))) {
+            Path checkpoint = checkpoints.findFirst().orElseThrow();
+            Files.writeString(
+                    checkpoint, Files.readString(checkpoint).replaceAll("started=.*", "started=2001-02-03T04:05:06Z"));
+        }
+        failExportOnSecondPage(Map.of());
+
+        assertThat(run("export", "b", file.toString())).isZero();
+
+        assertThat(stderr()).contains("resuming after 2 keys, which may date from 2001-02-03T04:05:06Z");
     }
 
     @Test

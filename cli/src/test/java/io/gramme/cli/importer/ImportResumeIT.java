@@ -9,6 +9,7 @@ import io.gramme.cli.command.ExitCodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -95,31 +96,44 @@ class ImportResumeIT {
         return "'" + Instant.now().plus(Duration.ofHours(hours)) + "'";
     }
 
-    @Test
-    void aTokenThatCannotReadResumesPastTheWritesThatWereInFlight() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"--replace", "-v"})
+    void aTokenThatCannotReadFailsAtAnExistingKeyBeyondTheCheckpoint(String option) throws IOException {
         forbidReads();
-        interrupt(K + L);
+        interrupt(K + L, option);
         on(PUT_K, 412, "");
         on(PUT_L, 412, "");
 
-        Result resumed = importText(K + L);
+        Result resumed = importText(K + L, option);
 
-        assertThat(resumed.out()).contains("2 imported earlier");
-        assertThat(resumed.err()).contains("the token cannot read");
+        assertThat(resumed.code()).isEqualTo(ExitCodes.AUTH);
+        assertThat(resumed.err()).contains("line 2: ", "a token that can read", "--skip-existing");
+        assertThat(importText(K + L, "--skip-existing").out()).contains("1 skipped", "1 imported earlier");
         assertThat(laterPuts()).isEmpty();
     }
 
     @Test
-    void aTokenThatCannotReadRejectsAKeyThatMayLackSiblings() throws IOException {
+    void aTokenThatCannotReadIsAdvisedHowToRepeatAnImportAfterARejection() throws IOException {
         forbidReads();
-        interrupt(K + SIBLINGS);
-        on(PUT_L, 412, "");
+        on(PUT_K, 204, "");
+        on(PUT_L, 413, "{'type':'x/too-large'}");
+        assertThat(importText(K + L).err()).contains("run the same command again");
+        on(PUT_K, 412, "");
+        on(PUT_L, 204, "");
 
-        Result resumed = importText(K + SIBLINGS);
+        assertThat(importText(K + L).err()).contains("--skip-existing");
+        assertThat(importText(K + L, "--skip-existing").code()).isZero();
+    }
 
-        assertThat(resumed.code()).isEqualTo(ExitCodes.CONFLICT);
-        assertThat(resumed.err()).contains("line 2: ", "a token that can read");
-        assertThat(laterPuts()).isEmpty();
+    @Test
+    void aSkippedKeyDoesNotCountAsImportedInALaterRun() throws IOException {
+        forbidReads();
+        on(PUT_K, 412, "");
+        on(PUT_L, 400, "{'type':'x/invalid-parameter'}");
+        assertThat(importText(K + L, "--skip-existing").code()).isEqualTo(ExitCodes.ERROR);
+        on(PUT_L, 204, "");
+
+        assertThat(importText(K + L, "--replace").code()).isEqualTo(ExitCodes.AUTH);
     }
 
     @Test
@@ -130,27 +144,47 @@ class ImportResumeIT {
 
         assertThat(importText(K + L).code()).isEqualTo(ExitCodes.AUTH);
         assertThat(importText(K + L).code()).isEqualTo(ExitCodes.AUTH);
+        assertThat(importText(K + L).err()).contains("before it stopped").doesNotContain("run the command again");
     }
 
     @Test
-    void resumesFromACheckpointOfRelease070() throws IOException {
+    void finishingWithSkipExistingDeletesTheCheckpoint() throws IOException {
         interrupt(K + L);
-        try (Stream<Path> files = Files.list(dir.resolve("progress"))) {
-            Files.writeString(files.findFirst().orElseThrow(), "run=an-id\nrecords=1\nline=1\n");
-        }
         givenStored("/v1/kv/b/k", "'value':1");
 
-        assertThat(importText(K + L).out()).contains("1 values written", "1 imported earlier");
+        assertThat(importText(K + L, "--skip-existing").code()).isZero();
+
+        assertThat(dir.resolve("progress")).isEmptyDirectory();
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 2 3", "3, 1 2", "7, ''"})
-    void skipExistingCompletesAKeyThatHasOnlySomeOfItsSiblings(int stored, String added) throws IOException {
-        givenStored("/v1/kv/b/l", "'value':" + stored);
+    @CsvSource({"23, '', resuming after", "25, 1, starting over"})
+    void resumesOnlyWithinADay(int hours, String puts, String note) throws IOException {
+        on("GET /v1/buckets/b", 200, "{'siblings':'lww'}");
+        interrupt(K + L);
+        try (Stream<Path> files = Files.list(dir.resolve("progress"))) {
+            Files.setLastModifiedTime(
+                    files.findFirst().orElseThrow(), FileTime.from(Instant.now().minus(Duration.ofHours(hours))));
+        }
+        givenStored("/v1/kv/b/k", "'value':7,'lastModified':" + inHours(1));
 
-        assertThat(importText(SIBLINGS, "--skip-existing").code()).isZero();
+        assertThat(importText(K + L).err()).contains(note);
 
-        assertThat(String.join(" ", laterPuts())).isEqualTo(added);
+        assertThat(String.join(" ", laterPuts())).isEqualTo(puts);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "3, true", "7, false", "1 2 3, false"})
+    void skipExistingNeverRevivesSiblings(String stored, boolean warns) throws IOException {
+        givenStored(
+                "/v1/kv/b/l",
+                Stream.of(stored.split(" ")).map(value -> "'value':" + value).toArray(String[]::new));
+
+        Result result = importText(SIBLINGS, "--skip-existing");
+
+        assertThat(laterPuts()).isEmpty();
+        assertThat(result.out()).startsWith("0 values written, 3 skipped");
+        assertThat(result.err().contains("1 skipped keys may have only some")).isEqualTo(warns);
     }
 
     @Test
@@ -158,18 +192,20 @@ class ImportResumeIT {
         forbidReads();
         on(PUT_L, 412, "");
 
-        assertThat(importText(SIBLINGS, "--skip-existing").out()).startsWith("0 values written, 3 skipped");
+        Result result = importText(SIBLINGS, "--skip-existing");
+
+        assertThat(result.out()).startsWith("0 values written, 3 skipped");
+        assertThat(result.err()).contains("1 skipped keys may have only some");
     }
 
-    @ParameterizedTest
-    @CsvSource({"--skip-existing", "--quiet"})
-    void completesAKeyInABucketThatRequiresAContext(String option) throws IOException {
+    @Test
+    void addsNoSiblingsToAnExistingKeyInABucketThatRequiresAContext() throws IOException {
         givenStored("/v1/kv/b/l", "'value':1");
         node.on(PUT_L, 412, Map.of(), "").enqueue(PUT_L, 428, Map.of(), "").enqueue(PUT_L, 204, Map.of(), "");
 
-        assertThat(importText(SIBLINGS, option).out()).startsWith("3 values written, 0 skipped");
+        assertThat(importText(SIBLINGS).code()).isEqualTo(ExitCodes.CONFLICT);
 
-        assertThat(laterPuts()).containsExactly("2", "1C", "2C", "3C");
+        assertThat(laterPuts()).containsExactly("2");
     }
 
     @ParameterizedTest
@@ -230,13 +266,18 @@ class ImportResumeIT {
         assertThat(laterPuts()).containsExactly("{\"id\":\"k\"}C");
     }
 
-    @Test
-    void aResumedImportRecognizesItsOwnWriteWithARelativeTtl() throws IOException {
-        String lines = "{'key':'k','value':1,'ttl':'2h'}\n" + L;
-        on("GET /v1/buckets/b", 200, "{'siblings':'lww'}");
-        interrupt(lines, "--replace");
-        givenStored("/v1/kv/b/k", "'value':1,'expires':" + inHours(2));
+    /** The stored value is the interrupted run's, and would not expire early if its TTL began with that run. */
+    @ParameterizedTest
+    @CsvSource({"keep, --replace, 1", "keep, -v, 0", "lww, --replace, 1", "lww, -v, 1"})
+    void aResumedImportRenewsARelativeTtlIfItMayOverwrite(String siblings, String option, int puts) throws IOException {
+        on("GET /v1/buckets/b", 200, "{'siblings':'" + siblings + "','ttl':'2h'}");
+        interrupt("id\nk\nl\n", "--key-field=id", option);
+        givenStored("/v1/kv/b/k", "'value':{'id':'k'},'lastModified':" + inHours(0) + ",'expires':" + inHours(2));
 
-        assertThat(importText(lines, "--replace").out()).contains("1 imported earlier");
+        Result resumed = importText("id\nk\nl\n", "--key-field=id", option);
+
+        assertThat(resumed.code()).as(resumed.err()).isZero();
+        assertThat(laterPuts()).hasSize(puts);
+        assertThat(resumed.err()).doesNotContain("have changed");
     }
 }
