@@ -269,6 +269,18 @@ def test_load_balancer_is_retried_before_the_members_are_probed(start):
     run(gramme.Client, balancer.address, scenario)
 
 
+def test_call_keeps_its_last_attempt_for_the_members(start):
+    port, member = start(), start()
+    port.ring.remove(port)
+
+    def scenario(db, get):
+        until(lambda: get() and knows(db, member))
+        port.respond = lambda _: (503, {}, {"type": "draining", "outcome": "none", "retryable": True})
+        assert get() == member.address
+
+    run(gramme.Client, port.address, scenario, max_attempts=2)
+
+
 def test_calls_that_time_out_leave_a_hung_endpoint(start):
     seed, member = start(), start()
     has_ended = threading.Event()

@@ -408,7 +408,8 @@ export class Attempts {
   async #failOver(error: GrammeError): Promise<void> {
     const cluster = this.#cluster;
     const failed = this.#tried.at(-1);
-    if (failed?.isFailing && !this.#isHedged && !failed.mayOfferOtherNode(this.#tried)) {
+    const isNextLast = this.#failures + 1 >= cluster.maxAttempts;
+    if (failed?.isFailing && !this.#isHedged && (isNextLast || !failed.mayOfferOtherNode(this.#tried))) {
       await cluster.discovery?.findAlternative(this.#tried, () => this.#nextStep());
       cluster.reportFailover(failed, error.message);
     }

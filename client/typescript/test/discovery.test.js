@@ -201,6 +201,16 @@ test("a load balancer is retried before the members are probed", async (t) => {
   assert.deepEqual([await get(), member.requests], [balancer.data, []]);
 });
 
+test("a call keeps its last attempt for the members", async (t) => {
+  const start = cluster(t);
+  const [port, member] = [await start(), await start()];
+  port.ring.delete(port);
+  const {get, until} = connect(t, port.data, {maxAttempts: 2});
+  await until(() => port.requests.at(-1)["gramme-cluster"]);
+  port.respond = (headers) => [503, problem("draining", "none", true), headers];
+  assert.equal(await get(), member.data);
+});
+
 test("a member is forgotten if the cluster behind a proxy has never seen it", async (t) => {
   const start = cluster(t);
   const [balancer, member] = [await start(), await start()];

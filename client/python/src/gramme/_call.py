@@ -309,7 +309,8 @@ class Attempts:
             return False
         if self._has_lost_turn:
             yield from self.discover()
-            if not self.endpoint.may_offer_other_node(self._tried):
+            is_next_last = self._failures + 1 >= core.settings.max_attempts
+            if is_next_last or not self.endpoint.may_offer_other_node(self._tried):
                 yield from core.discovery.find_alternative(self._tried, self._pool, self._deadline)
             core.directory.report(self.endpoint, error.args[0])
         fails_over, self._fails_over = self._fails_over, False

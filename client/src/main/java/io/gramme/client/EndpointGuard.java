@@ -113,7 +113,8 @@ final class EndpointGuard {
         return wire.exchange(proxy, identity.probe(), checkTimeout).handle((response, failure) -> {
             if (response == null) {
                 onNoResponse.run();
-                return change(endpoint, before, stateAfter(failure));
+                // Another cluster usually has other certificates, so it fails before it can report its id.
+                return change(endpoint, before, TlsFault.isRejection(failure) ? State.FOREIGN : State.UNREACHABLE);
             }
             // The probe does not show that the node serves again.
             boolean stillRefers = before == State.REFERS && response.header("gramme-cluster") != null;
@@ -185,14 +186,6 @@ final class EndpointGuard {
             case "starting" -> state;
             default -> REFERRALS.contains(type) ? State.REFERS : State.RESPONDS;
         };
-    }
-
-    /** Another cluster usually has another certificate authority, so it fails before it can report its id. */
-    private static State stateAfter(Throwable failure) {
-        if (TlsFault.of(failure).orElse(TlsFault.OTHER) == TlsFault.UNKNOWN_AUTHORITY) {
-            return State.FOREIGN;
-        }
-        return TlsFault.isRejection(failure) ? State.RESPONDS : State.UNREACHABLE;
     }
 
     private boolean change(Endpoint endpoint, State from, State to) {

@@ -32,7 +32,7 @@ final class RegionNodes {
     static final String RING_PATH = "/v1/ring";
 
     private static final String WRONG_CLUSTER =
-            "the endpoints lead to another cluster; correct them, or restart the application to use that cluster";
+            "the endpoints lead to another cluster, or fail in the TLS handshake; correct them, or restart the application to use that cluster";
     private static final String NO_MEMBER =
             "no member of the region has responded and accepted the credentials; add an endpoint in that region";
     private static final long MAX_RING_AGE_NANOS = Duration.ofSeconds(30).toNanos();

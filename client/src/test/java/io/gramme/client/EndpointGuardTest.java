@@ -132,10 +132,10 @@ class EndpointGuardTest {
     @Test
     void aProxyThatSendsATlsAlertIsNotBypassed() {
         Bucket<String, String> bucket = connect("https://balancer:7070");
-        faultsByHost.put("balancer", failedHandshake("Received fatal alert: unrecognized_name"));
-        assertThat(servers(bucket)).containsExactly("no-answer");
         faultsByHost.put("balancer", failedHandshake("Remote host terminated the handshake"));
         assertThat(servers(bucket)).containsExactly("n2");
+        faultsByHost.put("balancer", failedHandshake("Received fatal alert: unrecognized_name"));
+        assertThat(servers(bucket)).containsExactly("no-answer");
     }
 
     static ScriptedResult failedHandshake(String message) {

@@ -40,7 +40,7 @@ class RegionsTest {
         assertThat(cluster.readFor(ofSeconds(2))).isEqualTo("eu");
 
         cluster.us.fault = sent -> hasOtherAuthority
-                ? EndpointGuardTest.failedHandshake("unable to find valid certification path")
+                ? EndpointGuardTest.failedHandshake("Received fatal alert: unrecognized_name")
                 : RegionCluster.problem(421, "wrong-cluster");
 
         assertThat(cluster.readFor(ofSeconds(35))).isEqualTo("wrong-cluster");

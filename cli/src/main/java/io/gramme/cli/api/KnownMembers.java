@@ -204,7 +204,8 @@ public final class KnownMembers {
             throw new CommandFailure(
                     ExitCodes.UNAVAILABLE,
                     "wrong-cluster: the profile's endpoints, " + join(remaining)
-                            + ", now lead to another cluster, and the previous one still responds at " + member,
+                            + ", now lead to another cluster or fail in the TLS handshake, and the previous cluster still responds at "
+                            + member,
                     "to use the new cluster, delete " + file
                             + "; to use the previous one: gramme profile set NAME endpoints=" + member);
         }

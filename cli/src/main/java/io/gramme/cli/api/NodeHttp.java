@@ -303,8 +303,7 @@ public final class NodeHttp {
             CliRequest probe = MemberGuard.PROBE.withHeaders(Map.of(MemberGuard.CLUSTER_HEADER, cluster));
             response = anonymous().sendUnguarded(baseUri, probe, false);
         } catch (IOException e) {
-            boolean hasOtherAuthority = TlsFault.of(e).orElse(TlsFault.OTHER) == TlsFault.UNKNOWN_AUTHORITY;
-            return hasOtherAuthority ? Affiliation.STRANGER : Affiliation.UNREACHABLE;
+            return TlsFault.isRejection(e) ? Affiliation.STRANGER : Affiliation.UNREACHABLE;
         }
         if (MemberGuard.isStranger(response, term)) {
             return Affiliation.STRANGER;

@@ -1,10 +1,12 @@
 package io.gramme.client.transport;
 
+import io.gramme.client.tls.TlsFault;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,8 +67,23 @@ final class HttpPool {
             if (!exchange.beginSend()) {
                 throw new IOException("the request was abandoned");
             }
-            connection.out().write(bytes);
+            try {
+                connection.out().write(bytes);
+            } catch (IOException unsent) {
+                throw connection.socket() instanceof SSLSocket ? pendingAlertOr(unsent) : unsent;
+            }
             return in.readResponse(request.method());
+        }
+
+        /** In TLS 1.3, a server rejects a client's certificate after the handshake, so a write can fail first. */
+        private IOException pendingAlertOr(IOException unsent) {
+            try {
+                connection.socket().setSoTimeout(1);
+                connection.in().read();
+                return unsent;
+            } catch (IOException e) {
+                return TlsFault.isRejection(e) ? e : unsent;
+            }
         }
 
         boolean isOpen(long nowNanos) {

@@ -124,6 +124,11 @@ final class StreamSocket extends ChannelInboundHandlerAdapter implements StreamP
     }
 
     @Override
+    public void onChangeWithoutStartTime() {
+        input.expectBacklog();
+    }
+
+    @Override
     public long waitedMillis() {
         return input.waitedMillis();
     }

@@ -253,14 +253,17 @@ public final class MemoryHold implements AutoCloseable {
         }
     }
 
-    /** Whether these bytes are many and half of their pool is used, so that optional work should give them up. */
+    /**
+     * Whether optional work should give these bytes up, because half of their pool is used. Few bytes are kept unless
+     * their own bucket holds an eighth of that pool.
+     */
     public boolean isUnderPressure() {
-        return countedIn != MemoryPool.SMALL && isPoolTight();
-    }
-
-    /** Whether half of the pool that counts these bytes is used. */
-    public boolean isPoolTight() {
-        return budget != null && budget.isTight(countedIn);
+        return budget != null
+                && budget.isTight(countedIn)
+                && (countedIn != MemoryPool.SMALL
+                        || (share != null
+                                && sharedBytes(heldBytes) > 0
+                                && budget.usedBytes(countedIn, share) >= budget.limitBytes(countedIn) / 8));
     }
 
     /** Frees the bytes, and ends a wait. Later bytes are not counted. May be repeated. */

@@ -115,7 +115,7 @@ class ConnectionInputTest {
     }
 
     private void makeMemoryScarce() {
-        others.set(memory.limitBytes(MemoryPool.SMALL) / 2);
+        others.set(memory.limitBytes(MemoryPool.SMALL) / 3 * 2);
     }
 
     @AfterEach
@@ -187,9 +187,51 @@ class ConnectionInputTest {
         connection.receive("b").receive("c" + put("old", "v")).respond();
         connection.respond();
         connection.channel.runPendingTasks();
+        // A slow link leaves the socket empty between two requests that were both held back.
+        connection.receive(put("older", "v")).respond();
+        pass(1_000);
         connection.receive(put("new", "v"));
 
-        assertThat(connection.waitedMillis).containsExactly(6_000L, 6_000L, 0L);
+        assertThat(connection.waitedMillis).containsExactly(6_000L, 6_000L, 6_000L, 0L);
+    }
+
+    @Test
+    void aClientThatAwaitsEachResponseHasCaughtUpAfterAPausedBody() {
+        makeMemoryScarce();
+        Connection connection = new Connection().receive("PUT /large HTTP/1.1\r\nContent-Length: 2\r\n\r\n");
+        connection.setPaused(true);
+        connection.receive("a", false);
+        pass(6_000);
+        connection.setPaused(false);
+        connection.channel.runPendingTasks();
+
+        connection.receive("b").respond();
+        connection.receive(put("next", "v"));
+
+        assertThat(connection.waitedMillis).containsExactly(6_000L, 0L);
+    }
+
+    @Test
+    void aFewPipelinesAreReadBesideOneBucketsSlowUploads() {
+        others.set(memory.limitBytes(MemoryPool.SMALL) / 5 * 3);
+
+        assertThat(new Connection()
+                        .receive(put("k", "v".repeat(10_000)).repeat(6))
+                        .isReading())
+                .isTrue();
+    }
+
+    @Test
+    void theShortStopsOfASteadyPipelineDoNotAddUp() {
+        makeMemoryScarce();
+        Connection connection = new Connection().receive(put("k", "v").repeat(2));
+        for (int i = 0; i < 500; i++) {
+            pass(10);
+            connection.respond();
+            connection.receive(put("k", "v"));
+        }
+
+        assertThat(connection.waitedMillis).hasSize(501).allMatch(millis -> millis <= 20);
     }
 
     /** Reading resumes, stops and resumes again before the task that follows the first resumption has run. */

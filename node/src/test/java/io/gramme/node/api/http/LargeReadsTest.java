@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.app.RegionFixture;
+import io.gramme.node.base.admission.BucketShare;
 import io.gramme.node.base.admission.MemoryBudget;
 import io.gramme.node.base.admission.MemoryHold;
 import io.gramme.node.base.metrics.MemoryPool;
@@ -16,6 +17,7 @@ import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -194,20 +196,25 @@ class LargeReadsTest {
         }
     }
 
-    @Test
-    void smallReadsThatHaveRespondedFreeTheirPoolOnceItIsHalfFull() {
+    @ParameterizedTest
+    @ValueSource(strings = {"b", "other"})
+    void smallReadsStopWaitingForASlowOwnerOnlyIfTheirOwnBucketFillsThePool(String filler) {
         start();
         storeKeys(List.of("k"), "v".repeat(60_000));
         cluster.nodes().addLatency(1, Duration.ofMillis(400));
-
-        try (MemoryHold others = memory.hold(MemoryPool.SMALL)) {
-            others.set(memory.limitBytes(MemoryPool.SMALL) / 2);
-            for (int i = 0; i < 10; i++) {
-                client.expect(200, "GET /v1/kv/b/k?r=1");
-                cluster.run(Duration.ofMillis(20));
-            }
-            assertThat(memory.usedBytes(MemoryPool.SMALL)).isEqualTo(memory.limitBytes(MemoryPool.SMALL) / 2);
+        BucketShare share = BucketShare.of(filler.getBytes(StandardCharsets.UTF_8), 0);
+        List<MemoryHold> others = new ArrayList<>();
+        while (!memory.isTight(MemoryPool.SMALL)) {
+            others.add(memory.hold(MemoryPool.SMALL).within(share));
+            others.get(others.size() - 1).add(60_000);
         }
+        long othersBytes = memory.usedBytes(MemoryPool.SMALL);
+
+        client.expect(200, "GET /v1/kv/b/k?r=1");
+        cluster.run(Duration.ofMillis(20));
+
+        assertThat(memory.usedBytes(MemoryPool.SMALL) == othersBytes).isEqualTo(filler.equals("b"));
+        others.forEach(MemoryHold::release);
     }
 
     @Test

@@ -45,7 +45,7 @@ class PipelinedChangesIT {
                     MemoryHold small = memory.hold(MemoryPool.SMALL)) {
                 uploads.add(memory.limitBytes(MemoryPool.UPLOADS));
                 // The node then stops reading, and the second put stays in the socket.
-                small.add(memory.limitBytes(MemoryPool.SMALL) / 2);
+                small.add(memory.limitBytes(MemoryPool.SMALL) / 3 * 2);
                 http.write(requests.getBytes(StandardCharsets.US_ASCII));
                 Thread.sleep(2_500);
             }

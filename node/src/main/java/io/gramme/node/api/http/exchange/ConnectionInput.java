@@ -63,6 +63,7 @@ public final class ConnectionInput extends ChannelDuplexHandler {
     private boolean isPaused;
     private boolean isInRequest;
     private boolean isResponding;
+    private boolean hasPipelined;
     private boolean isReading = true;
     private boolean isSocketEmpty = true;
     private boolean hasReadSinceResuming;
@@ -112,8 +113,16 @@ public final class ConnectionInput extends ChannelDuplexHandler {
         isResponding = responding;
         if (responding) {
             onEnd = () -> {};
+        } else {
+            hasPipelined = hasPipelined || (!held.isEmpty() && !isInRequest);
+            checkCaughtUp();
         }
         scheduleDelivery();
+    }
+
+    /** Treats a client stream like a client that pipelines. */
+    public void expectBacklog() {
+        hasPipelined = true;
     }
 
     /** Sets the current request's task for when the client has closed its side, which may have happened already. */
@@ -219,11 +228,15 @@ public final class ConnectionInput extends ChannelDuplexHandler {
         }
     }
 
-    /** An empty socket does not show that a connection has caught up, because a sender that a full socket has held back needs time to resume. */
+    /**
+     * A client that awaits each response has nothing more to send between two requests. One that pipelines may still
+     * have a backlog after a long stop, which reaches the empty socket only at the speed of its link.
+     */
     private void checkCaughtUp() {
         if (isSocketEmpty) {
-            backlog.onSocketEmpty();
-            if (isReading && held.isEmpty() && !isInRequest) {
+            backlog.onSocketEmpty(clock.monotonicNanos());
+            boolean mayHaveBacklog = backlog.mayHaveBlockedSender() && (isResponding || hasPipelined);
+            if (isReading && held.isEmpty() && !isInRequest && !mayHaveBacklog) {
                 backlog.onCaughtUp();
             }
         }
@@ -256,11 +269,17 @@ public final class ConnectionInput extends ChannelDuplexHandler {
         }
     }
 
-    /** A short pipeline is read even if others hold much, because each stop makes its next requests seem older. */
+    /**
+     * A short pipeline is read even if others hold much, because each stop makes its next requests seem older. One
+     * bucket's slow uploads can take three fifths of the pool, which must leave room for a few pipelines.
+     */
     private boolean mayReadAhead() {
-        return !budget.isTight(MemoryPool.SMALL)
-                && (heldBytes < MemoryBudget.SMALL_BYTES
-                        || budget.usedBytes(MemoryPool.SMALL, SHARE) < budget.limitBytes(MemoryPool.SMALL) / 4);
+        long limitBytes = budget.limitBytes(MemoryPool.SMALL);
+        if (budget.isTight(MemoryPool.SMALL)) {
+            return budget.usedBytes(MemoryPool.SMALL) < limitBytes / 3 * 2
+                    && budget.usedBytes(MemoryPool.SMALL, SHARE) < limitBytes / 16;
+        }
+        return heldBytes < MemoryBudget.SMALL_BYTES || budget.usedBytes(MemoryPool.SMALL, SHARE) < limitBytes / 4;
     }
 
     private void updateReading() {

@@ -10,6 +10,9 @@ public interface StreamPort extends Output.Socket {
     /** How long the bytes that are being passed to the session have waited in this node. */
     long waitedMillis();
 
+    /** Reports a change without {@code Gramme-Start-By}, which only {@link #waitedMillis} keeps from starting late. */
+    default void onChangeWithoutStartTime() {}
+
     /** Resumes or pauses reading; a pause applies backpressure to the client. Reading is initially on. */
     void setReading(boolean enabled);
 

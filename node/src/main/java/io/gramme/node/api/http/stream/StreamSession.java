@@ -3,8 +3,10 @@ package io.gramme.node.api.http.stream;
 import io.gramme.common.stream.Fields;
 import io.gramme.common.stream.Frame;
 import io.gramme.common.stream.FrameWriter;
+import io.gramme.node.api.http.exchange.Headers;
 import io.gramme.node.api.http.exchange.Output;
 import io.gramme.node.api.http.exchange.Problem;
+import io.gramme.node.api.http.exchange.RepeatHeader;
 import io.gramme.node.api.http.exchange.RequestGate;
 import io.gramme.node.api.http.exchange.ResponseBody;
 import io.gramme.node.base.admission.BucketShare;
@@ -149,6 +151,9 @@ public final class StreamSession {
             request.fields().add("authorization", authorization);
         }
         StreamCall call = new StreamCall(this, request);
+        if (RepeatHeader.isMutating(call.method()) && call.header(Headers.START_BY) == null) {
+            port.onChangeWithoutStartTime();
+        }
         call.index = inFlight.size();
         inFlight.add(call);
         try {

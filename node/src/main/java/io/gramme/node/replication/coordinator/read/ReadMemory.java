@@ -35,7 +35,7 @@ record ReadMemory(@Nullable String requestId, @Nullable MemoryHold hold) {
     }
 
     boolean isUnderPressure() {
-        return hold != null && hold.isPoolTight();
+        return hold != null && hold.isUnderPressure();
     }
 
     void release() {

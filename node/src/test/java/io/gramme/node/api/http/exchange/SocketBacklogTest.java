@@ -10,21 +10,20 @@ class SocketBacklogTest {
     private final SocketBacklog backlog = new SocketBacklog();
     private long nowNanos;
 
-    /** Returns how long the bytes that then empty the socket can have waited. */
-    private long readAfterStop(long stopNanos, int bytes) {
+    /** Returns how many milliseconds the bytes that then empty the socket can have waited. */
+    private long readAfterStop(long stopMillis, int bytes) {
         backlog.onStopped(nowNanos);
-        nowNanos += stopNanos;
+        nowNanos += stopMillis * 1_000_000;
         backlog.onResumed(nowNanos, RECEIVE_BUFFER_BYTES);
         long waitedNanos = backlog.onBytes(bytes, nowNanos);
-        backlog.onSocketEmpty();
-        return waitedNanos;
+        backlog.onSocketEmpty(nowNanos);
+        return waitedNanos / 1_000_000;
     }
 
     @Test
-    void theStopsOfAShortPipelineDoNotAddUp() {
-        for (int i = 0; i < 1_000; i++) {
-            assertThat(readAfterStop(10, 2_000)).isEqualTo(10);
-        }
+    void aStopThatCannotHaveFilledTheSocketEndsWhenThatIsEmpty() {
+        assertThat(readAfterStop(6_000, 2_000)).isEqualTo(6_000);
+        assertThat(readAfterStop(10, 2_000)).isEqualTo(10);
     }
 
     @Test
