@@ -119,7 +119,7 @@ final class ExpiryScan {
             return 0;
         }
         int newBytes = entry.payload().length;
-        if (!(records.storage().reserve(Storage.WriteKind.RECLAIM, newBytes) instanceof Storage.Reserved reserved)) {
+        if (!(records.storage().reserveForCleanup(KeySpace.LIVE, key, newBytes) instanceof Storage.Reserved reserved)) {
             forecast.add(time.nowMillis(), oldBytes);
             return 0;
         }

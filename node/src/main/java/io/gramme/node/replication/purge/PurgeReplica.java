@@ -32,7 +32,6 @@ import io.gramme.node.store.storage.Storage.OnDurable;
 import io.gramme.node.store.storage.Storage.Reservation;
 import io.gramme.node.store.storage.Storage.Reserved;
 import io.gramme.node.store.storage.Storage.Unreadable;
-import io.gramme.node.store.storage.Storage.WriteKind;
 import io.gramme.ring.Key;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -175,7 +174,7 @@ final class PurgeReplica {
 
     private boolean storeFolded(Key key, StoredRecord folded, OnDurable onDurable) {
         Entry entry = records.entryOf(folded);
-        Reservation reservation = reserve(entry.payload().length);
+        Reservation reservation = reserve(KeySpace.LIVE, key, entry.payload().length);
         if (reservation != null) {
             records.store(reservation, ChangeCause.PURGE, key, entry, onDurable);
             onFolded.run();
@@ -193,9 +192,9 @@ final class PurgeReplica {
             PurgeItem item, LedgerEntry entry, @Nullable StoredRecord replacement, OnDurable onDurable) {
         Entry ledgerEntry = ledger.entryOf(item.key(), entry, item.versionHash());
         Entry liveEntry = replacement == null ? null : records.entryOf(replacement);
-        Reservation ledgerReservation = reserve(ledgerEntry.payload().length);
-        Reservation liveReservation =
-                ledgerReservation == null ? null : reserve(liveEntry == null ? 0 : liveEntry.payload().length);
+        Reservation ledgerReservation = reserve(KeySpace.LEDGER, item.key(), ledgerEntry.payload().length);
+        int liveBytes = liveEntry == null ? 0 : liveEntry.payload().length;
+        Reservation liveReservation = ledgerReservation == null ? null : reserve(KeySpace.LIVE, item.key(), liveBytes);
         if (ledgerReservation == null || liveReservation == null) {
             if (ledgerReservation != null) {
                 records.storage().release(ledgerReservation);
@@ -211,8 +210,8 @@ final class PurgeReplica {
         return true;
     }
 
-    private @Nullable Reservation reserve(int bytes) {
-        return records.storage().reserve(WriteKind.RECLAIM, bytes) instanceof Reserved reservation
+    private @Nullable Reservation reserve(KeySpace space, Key key, int bytes) {
+        return records.storage().reserveForCleanup(space, key, bytes) instanceof Reserved reservation
                 ? reservation.reservation()
                 : null;
     }

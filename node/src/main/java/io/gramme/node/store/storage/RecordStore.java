@@ -333,7 +333,7 @@ public final class RecordStore {
 
     /** Removes a key from a space. Returns {@code false}, and never calls back, if the store has no room. */
     public boolean remove(ChangeCause cause, KeySpace space, Key key, OnDurable onDurable) {
-        if (!(storage.reserve(WriteKind.RECLAIM, key, 0) instanceof Reserved reserved)) {
+        if (!(storage.reserveForCleanup(space, key, 0) instanceof Reserved reserved)) {
             return false;
         }
         remove(reserved.reservation(), cause, space, key, onDurable);

@@ -77,6 +77,14 @@ public interface Storage {
         return reserve(kind, payloadBytes);
     }
 
+    /**
+     * Reserves a {@link WriteKind#RECLAIM} write for background work. It waits for a merge only if it may add markers to
+     * a secondary index. Unlike a client's delete, it may use the space of deletes, because it may free the disk.
+     */
+    default ReserveOutcome reserveForCleanup(KeySpace space, Key key, int payloadBytes) {
+        return reserve(WriteKind.RECLAIM, payloadBytes);
+    }
+
     /** The largest payload that this node can store. */
     default int maxRecordBytes() {
         return Integer.MAX_VALUE;

@@ -149,6 +149,24 @@ class RemovalMatrixTest {
         volume.awaitPutAccepted();
     }
 
+    @Test
+    void expiredValuesLeaveAFullDiskWhileASnapshotKeepsTheMarkersOfAnotherBucket() {
+        SmallVolume volume = new SmallVolume(Kind.PLAIN, true, false);
+        volume.fill(0.45, BUCKET_BYTES, false);
+        volume.takeSnapshot();
+        volume.delete(0.1, 4);
+        String value = "v".repeat(100_000);
+        for (int key = 0; key < 150; key++) {
+            volume.client().expect(204, "PUT /v1/kv/cache/k" + key + "?ttl=20s " + value);
+            volume.run(Duration.ofMillis(20));
+        }
+        volume.disk().setOtherUsageBytes(0);
+        volume.disk().setOtherUsageBytes(SmallVolume.CAPACITY_BYTES * 955 / 1000 - volume.usedBytes());
+
+        volume.awaitBucketBytes(volume.bucketBytes() - (10 << 20));
+        volume.awaitPutAccepted();
+    }
+
     /** Release 0.7.0 kept no room for merges, and another program can take it. */
     @Test
     void aDiskWithoutRoomToMergeACollectionAcceptsPutsAndDeletesUntilItIsFull() {

@@ -325,13 +325,10 @@ final class ShardStorage implements Storage, MerkleTrees {
         return new Unreadable("index run " + damage.run() + ", page " + damage.page() + ": " + damage.reason());
     }
 
-    /** Without its key, the removal of a record could concern any group. Such work runs in the background and can wait. */
     @Override
     public ReserveOutcome reserve(WriteKind kind, int payloadBytes) {
         prefetcher.checkMayWrite();
-        boolean waits = kind == WriteKind.RECLAIM
-                && ownedGroups.stream().anyMatch(group -> !group.terms().all().isEmpty() && awaitsMerge(group));
-        return waits ? reservations.waitForCompaction() : reservations.reserve(kind, payloadBytes, terms);
+        return reservations.reserve(kind, payloadBytes, terms);
     }
 
     @Override
@@ -342,6 +339,13 @@ final class ShardStorage implements Storage, MerkleTrees {
                 && group(key).terms().covers(key)
                 && isBehindWithMarkers(group(key), false);
         return waits ? reservations.waitForCompaction() : reservations.reserve(kind, payloadBytes, terms);
+    }
+
+    @Override
+    public ReserveOutcome reserveForCleanup(KeySpace space, Key key, int payloadBytes) {
+        prefetcher.checkMayWrite();
+        boolean waits = space == KeySpace.LIVE && !closed && group(key).terms().covers(key) && awaitsMerge(group(key));
+        return waits ? reservations.waitForCompaction() : reserve(WriteKind.RECLAIM, payloadBytes);
     }
 
     private boolean isBehindWithMarkers(GroupStore group, boolean isBackground) {
