@@ -67,6 +67,12 @@ final class OkToStopCommand implements Callable<Integer> {
             throw new CommandFailure(ExitCodes.UNHEALTHY, refusal, "gramme cluster status");
         }
         warnOfUncheckedLinks(cli, admin);
+        // Keys can fail for good, or for other reasons than damage, so a refusal could prevent every restart.
+        status.members().stream()
+                .filter(member -> member.conditions().contains("failing-keys") && !names.equals(List.of(member.name())))
+                .forEach(member -> cli.console()
+                        .warn(member.name() + " reports failing-keys; if it is repairing them, the node that you stop"
+                                + " may have their only intact copies"));
         cli.console().reportSuccess((each ? "any one member" : name) + " can stop now");
         return ExitCodes.OK;
     }

@@ -75,6 +75,14 @@ class StatusFactsIT {
     }
 
     @Test
+    void theStopCheckWarnsOfAnotherMembersFailingKeys() {
+        report("'failing-keys'", "");
+
+        assertThat(run("node ok-to-stop s1").err()).contains("n1 reports failing-keys");
+        assertThat(run("node ok-to-stop n1").err()).contains("can stop now").doesNotContain("failing-keys");
+    }
+
+    @Test
     void aDrainWarnsIfNoOtherMemberServesTheRegion() {
         node.on("POST /v1/admin/drain", 200, Map.of(), "{\"state\":\"done\"}");
         for (String region : List.of("eu", "us")) {

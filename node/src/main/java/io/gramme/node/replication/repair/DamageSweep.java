@@ -24,6 +24,7 @@ final class DamageSweep {
     private final ExchangePorts ports;
     private final DamagedRecords damaged;
     private final Set<Integer> waiting = new TreeSet<>();
+    private final Set<Integer> known = new TreeSet<>();
     private Set<Integer> segments = Set.of();
     private Runnable onFinished = () -> {};
     private @Nullable Storage storage;
@@ -35,6 +36,7 @@ final class DamageSweep {
     DamageSweep(ExchangePorts ports, DamagedRecords damaged) {
         this.ports = ports;
         this.damaged = damaged;
+        damaged.setSearchListener(this::repeat);
     }
 
     void open(Storage openedStorage, int[] shardPartitions) {
@@ -49,8 +51,14 @@ final class DamageSweep {
 
     /** @param onSwept called once all records that have an intact copy are repaired; replaces the previous callback */
     void add(int segment, Runnable onSwept) {
+        known.add(segment);
         waiting.add(segment);
         onFinished = onSwept;
+        ports.timers().schedule(PAUSE_MILLIS, this::startIfIdle);
+    }
+
+    private void repeat() {
+        waiting.addAll(known);
         ports.timers().schedule(PAUSE_MILLIS, this::startIfIdle);
     }
 
@@ -78,6 +86,7 @@ final class DamageSweep {
             segments = Set.of();
             if (waiting.isEmpty()) {
                 onFinished.run();
+                onFinished = () -> {};
             }
             startIfIdle();
         }

@@ -35,6 +35,8 @@ public final class DamagedRecords {
     private @Nullable RecordStore records;
     private @Nullable RecordRepair repair;
     private IntConsumer onVoteLost = partition -> {};
+    private Runnable onSearchDue = () -> {};
+    private boolean hasForgotten;
     private boolean busy;
 
     /** Receives the result of repairing a damaged record. */
@@ -56,6 +58,11 @@ public final class DamagedRecords {
     /** Sets the listener for partitions in which a strong key's record was lost. It runs before any other request. */
     void setVoteLostListener(IntConsumer onLost) {
         onVoteLost = onLost;
+    }
+
+    /** Sets the listener that finds the forgotten unrepairable records again, once the remembered ones are repaired. */
+    void setSearchListener(Runnable onDue) {
+        onSearchDue = onDue;
     }
 
     /** Stops repairing before the store closes. */
@@ -136,12 +143,19 @@ public final class DamagedRecords {
         if (result == Result.NO_INTACT_COPY) {
             if (canRememberUnrepairable()) {
                 unrepairable.put(key, partition);
+            } else {
+                hasForgotten = true;
             }
             unrepairablePause.start();
         } else {
             unrepairablePause.retries = 0;
             if (result != Result.NOT_OWNED) {
                 listener.onRepaired(partition, result == Result.REPAIRED);
+            }
+            // A search after each repair would be repeated thousands of times if many records are lost for good.
+            if (hasForgotten && unrepairable.size() <= MAX_PENDING / 2) {
+                hasForgotten = false;
+                onSearchDue.run();
             }
         }
         repairNext();

@@ -3,12 +3,14 @@ package io.gramme.node.replication.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.replication.coordinator.TestCluster.TestNode;
+import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +51,27 @@ class DamageSweepSimTest {
 
         assertThat(swept).isTrue();
         assertThat(damaged.pendingCount()).isEqualTo(DamagedRecords.MAX_PENDING);
+    }
+
+    @Test
+    void repairsTheRecordsThatItCouldNotRememberOnceAnOwnerHasThemAgain() {
+        List<Key> keys = fill(DamagedRecords.MAX_PENDING + 500);
+        keys.forEach(this::damageOnAllOwners);
+        DamageSweep sweep = new DamageSweep(ports, damaged);
+        AtomicInteger reports = new AtomicInteger();
+        sweep.open(node.records.storage(), new int[] {PARTITION});
+        try (var cursor = node.records.storage().scan(KeySpace.LIVE, PARTITION, null)) {
+            cursor.next();
+            sweep.add(cursor.segment(), reports::incrementAndGet);
+        }
+        fixture.cluster.loop.runFor(Duration.ofMinutes(5));
+
+        keys.forEach(key ->
+                fixture.cluster.node(1).records.replace(ChangeCause.REPAIR, key, RepairFixture.record(1, 1, "v")));
+        fixture.cluster.loop.runFor(Duration.ofMinutes(5));
+
+        assertThat(repairs.size()).isEqualTo(keys.size());
+        assertThat(reports).hasValue(1);
     }
 
     @Test
