@@ -87,8 +87,9 @@ final class RecoverCommand implements Callable<Integer> {
     private String riskWithoutLostNodes() {
         ClusterStatus status = AdminClient.of(cli).fetchStatus();
         if (status.problems().stream().anyMatch(problem -> problem.reason().equals("ring-conflict"))) {
-            return "all nodes will adopt the ring of " + status.node() + ", and the other ring's changes are discarded,"
-                    + " including acknowledged changes of strong keys and locks. Run it once, on one node";
+            return "the nodes will adopt the ring of " + status.node() + ", and the other ring's changes are discarded,"
+                    + " including acknowledged changes of strong keys and locks. A node whose ring has removed the"
+                    + " others keeps that ring: save its writes, stop it and replace it. Run this once, on one node";
         } else if (status.hasStrongKeys()) {
             return STRONG_RISK_WARNING;
         }
