@@ -128,6 +128,42 @@ class InstalledNodesIT {
     }
 
     @Test
+    void restartReportsALostIdentityBeforeAndAfterTheStop() throws IOException {
+        runOk(1, "node start");
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> runOk(1, "put b/k v"));
+        Files.delete(node(1).resolve("data/meta/identity"));
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(
+                        () -> assertThat(runOn(1, "cluster status -o json").out())
+                                .contains("config-invalid", "meta/identity"));
+
+        Result forced = runOn(1, "node restart --force");
+
+        assertThat(forced.code()).isEqualTo(ExitCodes.UNHEALTHY);
+        assertThat(forced.err()).contains("no longer a member");
+        assertThat(runOk(1, "node restart").err()).contains("has restarted");
+    }
+
+    @Test
+    void restartRefusesACopyOfTheDataDirectoryButAcceptsALinkToIt() throws IOException {
+        runOk(1, "node start");
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> runOk(1, "put b/k v"));
+        Path data = node(1).resolve("data");
+        Path copy = Files.createDirectories(dir.resolve("copy/meta")).getParent();
+        Files.copy(data.resolve("meta/identity"), copy.resolve("meta/identity"));
+        Path file = node(1).resolve("gramme.yaml");
+        String valid = Files.readString(file);
+
+        Files.writeString(file, valid.replace(data.toString(), copy.toString()));
+        assertThat(runOn(1, "node restart").err()).contains("is not the directory in use");
+
+        Path link = Files.createSymbolicLink(dir.resolve("link"), data);
+        Files.writeString(file, valid.replace(data.toString(), link.toString()));
+        runOk(1, "node restart");
+        assertThat(runOk(1, "get b/k").out()).contains("v");
+    }
+
+    @Test
     void restartStartsANodeThatHadToBeKilled() throws IOException, InterruptedException {
         runOk(1, "node start");
         String pid = Files.readString(node(1).resolve("pid")).split(" ", -1)[0];

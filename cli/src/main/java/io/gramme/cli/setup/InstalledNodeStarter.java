@@ -106,6 +106,32 @@ final class InstalledNodeStarter {
         }
     }
 
+    /** Returns the node's readiness, or {@code null} if it does not respond or is still starting. */
+    @Nullable
+    CliResponse readiness() {
+        try {
+            CliResponse readiness = http.send(node.adminUri(), CliRequest.get("/health/ready"));
+            return AdminClient.isWaitingFor(readiness, "starting", "ring") ? null : readiness;
+        } catch (CommandFailure unavailable) {
+            return null;
+        }
+    }
+
+    /** Fails if the node has lost its membership since it returned the given {@link #readiness}. */
+    void requireMembershipKept(@Nullable CliResponse before) {
+        CliResponse after = readiness();
+        if (before != null && after != null && !isOutsideCluster(before) && isOutsideCluster(after)) {
+            throw new CommandFailure(
+                    ExitCodes.UNHEALTHY,
+                    node.name() + " has restarted, but is no longer a member of its cluster",
+                    "start it with its original data directory, or replace it; restart no other node until then");
+        }
+    }
+
+    private static boolean isOutsideCluster(CliResponse readiness) {
+        return AdminClient.isWaitingFor(readiness, "bootstrap", "replacement", "removed");
+    }
+
     /** Otherwise the process that holds the port would respond in place of the node, which exits. */
     private void requireFreeAdminPort() {
         int port = node.adminUri().getPort();

@@ -3,6 +3,7 @@ package io.gramme.cli.setup;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.Await;
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.NodeHttp;
 import io.gramme.cli.api.NodeHttp.NoNodeReachable;
 import io.gramme.cli.api.StopPermission;
@@ -140,7 +141,7 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
     }
 
     /**
-     * Returns the node's refusal to stop, or an empty string. A node that accepts no connection serves nobody, and may
+     * Returns the node's refusal to stop, or an empty string. A node that accepts no connection serves no client, and may
      * stop.
      *
      * @throws CommandFailure if the node may be serving, but does not answer
@@ -189,6 +190,7 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
             StopPermission.require(() -> ask(node, StopPermission::refusalOfRestart));
         }
         InstalledNodeStarter starter = new InstalledNodeStarter(cli, node);
+        CliResponse readiness = starter.readiness();
         try {
             node.managedDirectory().stop(node.name(), cli.timeoutOr(Duration.ZERO));
         } catch (CommandFailure failure) {
@@ -198,6 +200,7 @@ public final class NodeLifecycleCommand implements Callable<Integer> {
         }
         starter.start();
         InstalledNodeStarter.StartupState status = starter.awaitCluster(false);
+        starter.requireMembershipKept(readiness);
         cli.console().reportSuccess(node.name() + " has restarted at " + node.dataUri());
         if (!status.missingHosts().isEmpty()) {
             cli.console().warn(status.waitingNote());

@@ -86,10 +86,24 @@ final class ConfigWatch {
         if (changed.replication().partitions() != partitions) {
             conflicts.add("replication.partitions cannot change, because its data has " + partitions);
         }
-        if (!Files.exists(Path.of(changed.node().dataDir(), "meta", "identity"))) {
-            conflicts.add("node.dataDir lacks its data; stop the node before you move the directory");
+        Path inUse = Path.of(started.config().node().dataDir());
+        Path configured = Path.of(changed.node().dataDir());
+        if (!isSameDirectory(inUse, configured)) {
+            conflicts.add("node.dataDir is not the directory in use, " + inUse
+                    + "; stop the node before you move or copy the directory, and then start it");
+        } else if (!Files.exists(configured.resolve("meta/identity"))) {
+            conflicts.add("node.dataDir lacks meta/identity, without which the node is no longer a member;"
+                    + " put back what was moved, or replace the node");
         }
         return conflicts;
+    }
+
+    private static boolean isSameDirectory(Path first, Path second) {
+        try {
+            return Files.isSameFile(first, second);
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private static String readCertificate(GrammeConfig.Tls tls) {
@@ -111,15 +125,16 @@ final class ConfigWatch {
         if (!unavailable.isEmpty()) {
             return rejection(unavailable);
         }
+        List<String> conflicts = isMember ? conflictsWithData(loaded.config()) : List.of();
+        if (!conflicts.isEmpty()) {
+            return rejection(conflicts);
+        }
         String certificate = readCertificate(loaded.config().tls());
         if (startable.parsed().changedIn(loaded.parsed()).isEmpty() && certificate.equals(startableCertificate)) {
             return result;
         }
         StartChecks checks = StartChecks.of(loaded.config());
-        List<String> problems = new ArrayList<>(checks.warnings());
-        if (isMember) {
-            problems.addAll(conflictsWithData(loaded.config()));
-        }
+        List<String> problems = checks.warnings();
         if (!checks.errors().isEmpty() || !problems.isEmpty()) {
             return checks.errors().isEmpty() ? rejection(problems) : new Rejected(checks.errors());
         }
