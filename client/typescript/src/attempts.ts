@@ -2,7 +2,7 @@ import {positive} from "./arguments.js";
 import {RETRY_WINDOW_MS} from "./change.js";
 import type {Discovery, Waiter} from "./discovery.js";
 import type {Endpoint, Endpoints} from "./endpoints.js";
-import {GrammeError, problemError, type Outcome} from "./errors.js";
+import {describe, GrammeError, problemError, type Outcome} from "./errors.js";
 import {MAX_HEDGES, type Hedging, type Latency} from "./hedging.js";
 import {isObject} from "./json.js";
 import {Observer, type Hooks} from "./observer.js";
@@ -19,7 +19,6 @@ const GRACE_MS = 50;
 /** A node that has resumed from a pause refuses changes for this long. */
 const RECOVERY_MS = 1000;
 const NOT_SERVING = new Set(["starting", "draining", "region-not-serving", "wrong-cluster"]);
-const NOT_TLS = new Set<unknown>(["EPROTO", "ERR_SSL_WRONG_VERSION_NUMBER", "ERR_SSL_PACKET_LENGTH_TOO_LONG"]);
 const MAX_SAVED_RETRIES = 100;
 /** A long poll checks its endpoint this often, and leaves one that has been stalled for twice as long. */
 const POLL_CHECK_MS = 500;
@@ -476,17 +475,6 @@ export function transportError(endpoint: Endpoint, detail: string, outcome: Outc
   endpoint.onFailed();
   const failure = {type: "transport", outcome, retryable: true, node: endpoint.name};
   return new GrammeError(`${endpoint.name}: ${detail}`, failure, cause === undefined ? {} : {cause});
-}
-
-/** Returns the most specific message. That of `fetch` is general, and that of several failed addresses is empty. */
-export function describe(error: unknown): string {
-  if (!isObject(error)) {
-    return String(error);
-  }
-  if (NOT_TLS.has(error.code)) {
-    return `the TLS handshake failed (${String(error.message).trim()}); if the node does not use TLS, use http://`;
-  }
-  return error.cause ? describe(error.cause) : String([error.message, error.code, error.name].find(Boolean));
 }
 
 const lenientDecoder = new TextDecoder();

@@ -1,10 +1,10 @@
 import {only, positive} from "./arguments.js";
-import {Attempts, describe, RetryBudget, type AttemptContext} from "./attempts.js";
+import {Attempts, RetryBudget, type AttemptContext} from "./attempts.js";
 import {checkName, isBytes, percentEncode, type Name} from "./bytes.js";
 import {Senders} from "./change.js";
 import {Discovery, isTlsRejection, type Waiter} from "./discovery.js";
 import {Endpoints, type Endpoint} from "./endpoints.js";
-import {expected, GrammeError, localError, type Outcome} from "./errors.js";
+import {describe, expected, GrammeError, localError, type Outcome} from "./errors.js";
 import {Hedging} from "./hedging.js";
 import {isNode, nodeTransport} from "./node-transport.js";
 import type {Hooks} from "./observer.js";

@@ -1,3 +1,5 @@
+import {isObject} from "./json.js";
+
 /** The effect of a failed change: it had none, reached some replicas, or may have been applied. */
 export type Outcome = "none" | "partial" | "unknown";
 
@@ -108,4 +110,17 @@ export function expected(error: unknown): GrammeError {
     return error;
   }
   throw error;
+}
+
+const NOT_TLS = new Set<unknown>(["EPROTO", "ERR_SSL_WRONG_VERSION_NUMBER", "ERR_SSL_PACKET_LENGTH_TOO_LONG"]);
+
+/** Returns the most specific message. That of `fetch` is general, and that of several failed addresses is empty. */
+export function describe(error: unknown): string {
+  if (!isObject(error)) {
+    return String(error);
+  }
+  if (NOT_TLS.has(error.code)) {
+    return `the TLS handshake failed (${String(error.message).trim()}); if the node does not use TLS, use http://`;
+  }
+  return error.cause ? describe(error.cause) : String([error.message, error.code, error.name].find(Boolean));
 }

@@ -1,10 +1,10 @@
 import {duration, only} from "./arguments.js";
-import {describe, transportError} from "./attempts.js";
+import {transportError} from "./attempts.js";
 import type {Name} from "./bytes.js";
 import type {Cluster} from "./cluster.js";
 import type {Endpoint} from "./endpoints.js";
 import type {KeyedEntry, WireEntry} from "./entries.js";
-import {expected, problemError, type GrammeError} from "./errors.js";
+import {describe, expected, problemError, type GrammeError} from "./errors.js";
 import type {Scope} from "./keyspace.js";
 import {Observer} from "./observer.js";
 import {request, type Reply} from "./request.js";
