@@ -109,6 +109,9 @@
   steps:
     - *ring
     - {call: put, key: k, value: v, despite: transport}
+    # The first handshake may time out. Only a request repeats the fetch of the ring, and at most once a second.
+    - {sleepMillis: 1100}
+    - {call: get, key: k, despite: transport}
     - {fired: ring}
     - {fault: hold-request, to: ., node: 3, always: true, ring: true}
     - {call: get, key: k, despite: transport, expect: v}
