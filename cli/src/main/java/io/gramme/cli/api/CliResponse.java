@@ -9,6 +9,7 @@ import io.gramme.client.transport.RawAnswer;
 import io.gramme.client.transport.StoredJson;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,6 +40,19 @@ public record CliResponse(URI baseUri, int status, Map<String, String> headers, 
     @Nullable
     public String header(String name) {
         return headers.get(name);
+    }
+
+    /** The node's clock, or this machine's if the node reports none. Must be called as soon as the response arrives. */
+    public Clock nodeClock() {
+        Long millis = clockMillis();
+        Clock local = Clock.systemUTC();
+        return millis == null ? local : Clock.offset(local, Duration.ofMillis(millis - local.millis()));
+    }
+
+    @Nullable
+    Long clockMillis() {
+        String clock = header("Gramme-Clock");
+        return clock != null && clock.matches("[0-9]{1,18}") ? Long.valueOf(clock) : null;
     }
 
     public boolean isSuccess() {

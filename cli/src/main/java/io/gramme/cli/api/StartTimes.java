@@ -41,9 +41,9 @@ final class StartTimes {
 
     /** Must be called as soon as the response arrives. */
     void onResponse(CliResponse response) {
-        String clock = response.header("Gramme-Clock");
-        if (clock != null && clock.matches("[0-9]{1,18}")) {
-            offsets.put(NodeHttp.origin(response.baseUri()), Long.parseLong(clock) - nanos.getAsLong() / 1_000_000);
+        Long clockMillis = response.clockMillis();
+        if (clockMillis != null) {
+            offsets.put(NodeHttp.origin(response.baseUri()), clockMillis - nanos.getAsLong() / 1_000_000);
         } else {
             offsets.remove(NodeHttp.origin(response.baseUri()));
         }

@@ -3,8 +3,10 @@ package io.gramme.cli.importer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.api.KeyName;
+import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.Sdk;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
@@ -16,6 +18,7 @@ import io.gramme.cli.output.Json;
 import io.gramme.client.GrammeClient;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -104,7 +107,8 @@ public final class ImportCommand implements Callable<Integer> {
         format.validate(bucket, conversion());
         ImportInput.requireExists(file);
         // An unreachable cluster is reported before a pipe is consumed.
-        JsonNode ring = dryRun ? null : cli.fetch("/v1/ring");
+        CliResponse ring = dryRun ? null : cli.send(CliRequest.get("/v1/ring")).orFail();
+        Clock clusterClock = ring == null ? Clock.systemUTC() : ring.nodeClock();
         try (ImportInput input = ImportInput.open(file, cli.console());
                 ImportPlan plan = new ImportPlan(
                         format.open(input, bucket, conversion(), cli.console()), format, cli.console())) {
@@ -112,7 +116,7 @@ public final class ImportCommand implements Callable<Integer> {
                 plan.check(record -> {});
                 DryRun.show(plan, unit(), cli.console());
             } else {
-                runImport(plan, checkpointFor(input, ring), ring);
+                runImport(plan, checkpointFor(input, ring.json()), ring.json(), clusterClock);
             }
             return ExitCodes.OK;
         }
@@ -145,7 +149,8 @@ public final class ImportCommand implements Callable<Integer> {
                 format.fingerprint());
     }
 
-    private void runImport(ImportPlan plan, ResumeCheckpoint checkpoint, JsonNode ring) throws IOException {
+    private void runImport(ImportPlan plan, ResumeCheckpoint checkpoint, JsonNode ring, Clock clusterClock)
+            throws IOException {
         int inFlight = inFlightOr(DEFAULT_SINGLE_REQUESTS);
         try (GrammeClient client = Sdk.builder(cli).maxInFlightPerNode(inFlight).build()) {
             ImportRequests requests = new ImportRequests(client, cli, ring, inFlight);
@@ -165,7 +170,7 @@ public final class ImportCommand implements Callable<Integer> {
             }
             confirmOverwriting(lwwBuckets);
             ConfirmationPrompt.checkLifetime(cli, plan.ambiguousTtl());
-            ImportRun run = new ImportRun(checkpoint, inFlight, skipExisting, cli.console());
+            ImportRun run = new ImportRun(checkpoint, clusterClock.instant(), inFlight, skipExisting, cli.console());
             ImportWrites writes = new ImportWrites(
                     requests,
                     new ImportWrites.Settings(

@@ -61,7 +61,8 @@ final class ImportRun {
     private long checkpointDueNanos = System.nanoTime();
     private volatile boolean storedImplicitItems;
 
-    ImportRun(ResumeCheckpoint checkpoint, int maxInFlight, boolean skipExisting, Console console) {
+    /** @param now the cluster's time, because the start of the import is compared with the timestamps of values */
+    ImportRun(ResumeCheckpoint checkpoint, Instant now, int maxInFlight, boolean skipExisting, Console console) {
         this.checkpoint = checkpoint;
         this.console = console;
         this.maxInFlight = maxInFlight;
@@ -69,9 +70,7 @@ final class ImportRun {
         this.recordPermits = new Semaphore(maxInFlight);
         Properties saved = checkpoint.load(MAX_RESUME_AGE);
         this.resumption = new ImportWrites.Resumption(
-                saved.isEmpty()
-                        ? Instant.now()
-                        : Instant.ofEpochMilli(Long.parseLong(saved.getProperty("started", "0"))),
+                saved.isEmpty() ? now : Instant.ofEpochMilli(Long.parseLong(saved.getProperty("started", "0"))),
                 Long.parseLong(saved.getProperty("records", "0")));
         if (resumption.savedRecords() > 0) {
             console.note("resuming after line " + saved.getProperty("line") + ", and checking the earlier ones");

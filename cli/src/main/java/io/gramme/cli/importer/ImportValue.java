@@ -156,17 +156,18 @@ record ImportValue(
     }
 
     /**
-     * Whether the value would expire after a time, or never, if it were written now.
+     * Whether the value would expire after a time, or never.
      *
+     * @param written when its TTL begins
      * @param bucketTtl applies if the value has no expiry of its own
      */
-    boolean outlives(Instant time, @Nullable String bucketTtl) {
+    boolean outlives(Instant time, Instant written, @Nullable String bucketTtl) {
         if (expires != null) {
             return expires.isAfter(time);
         }
         String lifetime = ttl == null ? bucketTtl : ttl;
         return lifetime == null
-                || Instant.now().plusMillis(Units.parseMillis(lifetime)).isAfter(time);
+                || written.plusMillis(Units.parseMillis(lifetime)).isAfter(time);
     }
 
     /** Adds the value to a batch's put. */

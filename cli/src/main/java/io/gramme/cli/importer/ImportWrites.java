@@ -15,6 +15,7 @@ import io.gramme.cli.output.Console;
 import io.gramme.cli.output.Json;
 import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,13 +46,16 @@ final class ImportWrites {
     private static final int HTTP_TOO_MANY_REQUESTS = 429;
     private static final int MAX_WARNED_BUCKETS = 100;
 
+    /** A value's timestamp may be this far ahead of the clock from which its TTL was counted. */
+    private static final Duration MAX_TIMESTAMP_LEAD = Duration.ofSeconds(10);
+
     /** A batch saves nothing on a larger value, and Base64 enlarges it. */
     private static final int MAX_BATCHED_BYTES = 64 << 10;
 
     /**
      * What a run inherits from an interrupted one.
      *
-     * @param started when the first run began, or this one if there was none
+     * @param started when the first run began by the cluster's clock, or this one if there was none
      * @param savedRecords the number of records that the checkpoint covers
      */
     record Resumption(Instant started, long savedRecords) {}
@@ -148,9 +152,19 @@ final class ImportWrites {
 
         /** Whether a stored sibling expires earlier than the line's values would. */
         private boolean expiresEarly(JsonNode stored) {
+            return expiresBefore(stored, Instant.now());
+        }
+
+        private boolean expiresBefore(JsonNode stored, Instant written) {
             return timesOf(stored, "expires")
                     .anyMatch(time ->
-                            values.stream().allMatch(value -> value.value().outlives(time, bucketTtl)));
+                            values.stream().allMatch(value -> value.value().outlives(time, written, bucketTtl)));
+        }
+
+        /** Whether a stored value has a shorter lifetime than a write of this line would have given it. */
+        private boolean hasShorterLifetime(JsonNode stored) {
+            return timesOf(stored, "lastModified")
+                    .anyMatch(time -> expiresBefore(stored, time.minus(MAX_TIMESTAMP_LEAD)));
         }
 
         /** Whether a stored value must be overwritten even if it is equal, so that the line does not expire early. */
@@ -433,7 +447,9 @@ final class ImportWrites {
             writeSiblings(name, missing, Map.of());
         } else if (missing.isEmpty() && others.isEmpty() && !line.needsRenewal(stored)) {
             skipped.addAndGet(heldCount);
-        } else if (!settings.replace() && !others.isEmpty() && line.isSuperseded(stored)) {
+        } else if (!settings.replace()
+                && (!others.isEmpty() || line.hasShorterLifetime(stored))
+                && line.isSuperseded(stored)) {
             if (!warnedOfNewerValues.getAndSet(true)) {
                 console.warn(
                         "keys such as " + InputErrors.quote(name.toString()) + " have changed since the interrupted"

@@ -38,7 +38,7 @@ final class TableFormat implements ImportFormat {
         this.options = options;
         this.layout = layout;
         this.columns = new TableColumns(layout, keys, options, console);
-        this.style = TableStyle.of(text.head(), options);
+        this.style = TableStyle.of(text.head(), String.valueOf(layout.separator()), options);
         this.analysis = new TableAnalysis(layout, columns, options);
     }
 

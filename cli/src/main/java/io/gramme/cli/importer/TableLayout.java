@@ -42,12 +42,12 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
     /** @param head the start of the text */
     private static TableLayout detect(String head, boolean preferTabs, @Nullable String keyField, TableOptions options)
             throws IOException {
-        TableStyle style = TableStyle.of(head, options);
         Matcher separatorLine = SEPARATOR_LINE.matcher(head);
         Character declared = options.separatorChar();
         String separators = declared != null
                 ? declared.toString()
                 : separatorLine.lookingAt() ? separatorLine.group(1) : preferTabs ? "\t,;|" : ",;\t|";
+        TableStyle style = TableStyle.of(head, separators, options);
         int lastLine = options.headerLine == null ? MAX_TITLE_LINES : options.headerLine;
         List<TableLayout> others = new ArrayList<>();
         Matcher lineBreak = (style.keepsCr() ? LINE_FEED : LINE_BREAK).matcher(head);
@@ -55,7 +55,9 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
             List<TableLayout> matches = new ArrayList<>();
             boolean isComment = options.comment != null && head.startsWith(options.comment, offset);
             lastLine += isComment && options.headerLine == null ? 1 : 0;
-            boolean mayBeHeader = !isComment && (options.headerLine == null || line == lastLine);
+            boolean mayBeHeader = !isComment
+                    && !continuesRow(head, offset, options)
+                    && (options.headerLine == null || line == lastLine);
             for (int i = 0; i < separators.length() && mayBeHeader; i++) {
                 char separator = separators.charAt(i);
                 List<String> names = firstRow(head.substring(offset), separator, options, style);
@@ -74,7 +76,7 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
             // Reading starts at the line break after sep=.
             int offset = separatorLine.lookingAt() ? separatorLine.end() - 1 : 0;
             List<String> names = options.columns.stream().map(RecordKeys::trim).toList();
-            return new TableLayout(0, offset, separatorOf(others, names.size(), options.shortRows), names);
+            return new TableLayout(0, offset, separatorOf(others, names.size(), options), names);
         }
         if (keyField == null) {
             boolean hasHint = options.headerLine == null && separatorLine.lookingAt();
@@ -84,11 +86,23 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
         throw noHeader(keyField, others);
     }
 
-    /** The separator with which most lines have a number of columns, provided that no other comes close. */
-    private static char separatorOf(List<TableLayout> rows, int columns, boolean shortRows) {
+    /** Whether a line begins inside a value. MySQL writes a backslash before such a line break. */
+    private static boolean continuesRow(String head, int offset, TableOptions options) {
+        int backslashes = 0;
+        while (offset - 2 - backslashes >= 0 && head.charAt(offset - 2 - backslashes) == '\\') {
+            backslashes++;
+        }
+        return options.dialect == Dialect.mysql && backslashes % 2 == 1;
+    }
+
+    /**
+     * The separator with which most lines have a number of columns, provided that no other comes close. MySQL and
+     * PostgreSQL write tabs by default, and leave the other separators in values as they are.
+     */
+    private static char separatorOf(List<TableLayout> rows, int columns, TableOptions options) {
         Map<Character, Long> fittingLines = rows.stream()
                 .filter(row -> row.width() > 0 && row.width() <= columns)
-                .filter(row -> row.names.size() >= (shortRows ? Math.min(2, columns) : columns))
+                .filter(row -> row.names.size() >= (options.shortRows ? Math.min(2, columns) : columns))
                 .collect(Collectors.groupingBy(TableLayout::separator, Collectors.counting()));
         long most = fittingLines.values().stream().max(Long::compare).orElse(0L);
         List<String> candidates = rows.stream()
@@ -96,7 +110,12 @@ record TableLayout(long line, int offset, char separator, List<String> names) {
                 .map(row -> String.valueOf(row.separator))
                 .distinct()
                 .toList();
-        if (candidates.isEmpty()) {
+        if (options.marksNull()
+                && columns > 1
+                && candidates.contains("\t")
+                && (candidates.size() == 1 || options.dialect == Dialect.postgres)) {
+            return '\t';
+        } else if (candidates.isEmpty()) {
             String problem = "--columns names " + columns + " columns, which fits no line" + describeWidest(rows);
             throw InputErrors.at(0, problem, "name each column, or pass --separator or --short-rows");
         } else if (candidates.size() > 1 && columns > 1) {

@@ -14,13 +14,13 @@ record TableStyle(Dialect likelyDialect, boolean keepsCr, boolean hasCrlf, boole
 
     private static final Pattern ENCLOSED = Pattern.compile("(?<![^\t\n])\"[^\"]*+\"(?=[\t\r\n])");
 
-    /** The start of a file may end inside quotes. */
-    private static final Pattern QUOTED = Pattern.compile("(?<![^,;|\t\n\"])\"[^\"]*+\"?");
-
     private static final Pattern BARE_LINE_FEED = Pattern.compile("(?<!\r)\n");
     private static final Pattern NUMBERS_AND_TIMES = Pattern.compile("[-+.:\\deE\\s]*+");
 
-    static TableStyle of(String head, TableOptions options) {
+    /** @param separators the characters that may separate the cells */
+    static TableStyle of(String head, String separators, TableOptions options) {
+        // The start of a file may end inside quotes.
+        String quoted = "(?<![^" + Pattern.quote(separators) + "\n\"])\"[^\"]*+\"?";
         Character escape = options.escapeChar();
         String plain = escape == null ? head : head.replaceAll("(?s)" + Pattern.quote(escape.toString()) + ".", "0");
         String rows = plain.substring(plain.indexOf('\n') + 1, plain.lastIndexOf('\n') + 1);
@@ -28,7 +28,7 @@ record TableStyle(Dialect likelyDialect, boolean keepsCr, boolean hasCrlf, boole
         return new TableStyle(
                 Dialect.guess(head),
                 mayHaveCr && plain.replaceAll("\"[^\"]*+\"", "").contains("\n"),
-                !BARE_LINE_FEED.matcher(QUOTED.matcher(plain).replaceAll("0")).find(),
+                !BARE_LINE_FEED.matcher(plain.replaceAll(quoted, "0")).find(),
                 NUMBERS_AND_TIMES.matcher(ENCLOSED.matcher(rows).replaceAll("")).matches());
     }
 }

@@ -51,6 +51,9 @@ class DatabaseExportTest {
             id\tv↵¶1\tx↵¶2\ty↵¶ | --dialect mysql | b/1  {`id`:1,`v`:`x`}¶b/2  {`id`:2,`v`:`y`}
             id,v,n↵¶1,`a¶``b``¶c`,5↵¶ | --exact | b/1  {`id`:1,`v`:`a\\n\\`b\\`\\nc`,`n`:5}
             1,`a\\¶b¶c¶d`,5↵¶ | --dialect mysql --columns id,v,n | b/1  {`id`:1,`v`:`a\\nb\\nc\\nd`,`n`:5}
+            1\tAnn\\¶Main St, 4\\¶Bath, UK\\¶EU, 5¶ | --dialect mysql --columns id,v | b/1  {`id`:1,`v`:`Ann\\nMain St, 4\\nBath, UK\\nEU, 5`}
+            1\ta,b¶2\tc,d¶ | --dialect postgres --columns id,v | b/1  {`id`:1,`v`:`a,b`}¶b/2  {`id`:2,`v`:`c,d`}
+            id#v#n↵¶1#`a¶b`#5↵¶ | --exact --separator '#' | b/1  {`id`:1,`v`:`a\\nb`,`n`:5}
             id,v↵¶1,C:\\↵¶2,x↵¶ | --exact | b/1  {`id`:1,`v`:`C:\\\\`}¶b/2  {`id`:2,`v`:`x`}
             id,v¶`a`,`x`↵¶`b`,`y`↵¶ | --dialect mysql | b/a  {`id`:`a`,`v`:`x`}¶b/b  {`id`:`b`,`v`:`y`}
             id,v¶1,NULL¶2,¶3,`NULL`¶ | --exact --null NULL | b/1  {`id`:1,`v`:null}¶b/2  {`id`:2,`v`:``}¶b/3  {`id`:3,`v`:`NULL`}

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests an import that is resumed or repeated, and finds keys that are incomplete, have changed or expire early. */
 class ImportResumeIT {
@@ -221,6 +222,32 @@ class ImportResumeIT {
         assertThat(resumed.code()).isZero();
         assertThat(String.join(" ", laterPuts())).isEqualTo(puts);
         assertThat(resumed.err().contains("keep their newer values")).isEqualTo(puts.isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-2, ''", "2, 1"})
+    void theClustersClockDecidesWhetherAValueIsNewer(int clusterHours, String puts) throws IOException {
+        long clusterMillis = Instant.now().plus(Duration.ofHours(clusterHours)).toEpochMilli();
+        node.on("GET /v1/ring", 200, Map.of("Gramme-Clock", Long.toString(clusterMillis)), "{}");
+        on("GET /v1/buckets/b", 200, "{'siblings':'lww'}");
+        interrupt(K + L);
+        givenStored("/v1/kv/b/k", "'value':7,'lastModified':" + inHours(clusterHours / 2));
+
+        assertThat(importText(K + L).code()).isZero();
+
+        assertThat(String.join(" ", laterPuts())).isEqualTo(puts);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{'siblings':'lww'}", "{'siblings':'lww','ttl':'3h'}"})
+    void anLwwBucketKeepsTheShorterTtlThatAClientHasGivenAnEqualValue(String settings) throws IOException {
+        on("GET /v1/buckets/b", 200, settings);
+        interrupt(K + L);
+        givenStored("/v1/kv/b/k", "'value':1,'lastModified':" + inHours(0) + ",'expires':" + inHours(1));
+
+        assertThat(importText(K + L).err()).contains("keep their newer values");
+
+        assertThat(laterPuts()).isEmpty();
     }
 
     /** The stored value expires in two hours. */
