@@ -165,7 +165,7 @@ public final class ExportCommand implements Callable<Integer> {
             throw new CommandFailure(ExitCodes.ERROR, file + " already exists", "use -y to overwrite it");
         }
         boolean hasContent = Files.isRegularFile(output.target()) && hasContent(output.target(), compress);
-        // A file that cannot be replaced loses its content before the number of keys is known.
+        // A file that cannot be replaced loses its content at the start, so the keys must exist and be readable.
         if (hasContent && !output.hasPrevious() && !mayHaveKeys(prefix, !onlyStrong, !noItems)) {
             refuseToEmptyFile();
         }
@@ -190,7 +190,11 @@ public final class ExportCommand implements Callable<Integer> {
             cli.console().warn(file + " is unchanged; the incomplete export is in " + output.partial());
             return reportResult();
         }
-        if (total() == 0 && hasContent && output.hasPrevious()) {
+        // An export without keys may still have a header.
+        if (total() == 0
+                && hasContent
+                && output.hasPrevious()
+                && Files.mismatch(output.partial(), output.target()) >= 0) {
             try {
                 refuseToEmptyFile();
             } catch (CommandFailure refusal) {
@@ -223,7 +227,7 @@ public final class ExportCommand implements Callable<Integer> {
     private void refuseToEmptyFile() {
         String filter = (prefix == null ? "" : ShellQuoting.formatOption("--prefix", prefix))
                 + (onlyStrong ? " --strong" : noItems ? " --no-items" : "");
-        boolean hasOtherKeys = !filter.isEmpty() && mayHaveKeys(null, true, true);
+        boolean hasOtherKeys = !filter.isEmpty() && mayHaveAnyKeys();
         if (hasOtherKeys || !hasSettings()) {
             String problem = hasOtherKeys ? " has no key that matches" + filter : " has neither keys nor settings";
             throw new CommandFailure(
@@ -245,12 +249,15 @@ public final class ExportCommand implements Callable<Integer> {
             }
             return !pager.isCoverageFull();
         };
+        boolean hasItems = withOthers && ItemsProbe.supportsItems(cli, bucket);
+        return (withPlain && mayHaveKeys.test(hasItems ? Pager.Scope.PLAIN_AND_ITEMS : Pager.Scope.PLAIN))
+                || (withOthers && mayHaveKeys.test(Pager.Scope.STRONG_IF_SUPPORTED));
+    }
+
+    private boolean mayHaveAnyKeys() {
         try {
-            boolean hasItems = withOthers && ItemsProbe.supportsItems(cli, bucket);
-            return (withPlain && mayHaveKeys.test(hasItems ? Pager.Scope.PLAIN_AND_ITEMS : Pager.Scope.PLAIN))
-                    || (withOthers && mayHaveKeys.test(Pager.Scope.STRONG_IF_SUPPORTED));
-        } catch (CommandFailure failure) {
-            // The export reports the failure if it needs these keys.
+            return mayHaveKeys(null, true, true);
+        } catch (CommandFailure unavailable) {
             return true;
         }
     }

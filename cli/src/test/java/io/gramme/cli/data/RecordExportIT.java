@@ -304,6 +304,9 @@ class RecordExportIT {
             assertThat(export(dir.resolve("new.csv.gz").toString(), "-y", "--prefix=x")
                             .code())
                     .isZero();
+            assertThat(export(dir.resolve("header.csv").toString(), "-y", "--prefix=x", "--fields=id")
+                            .code())
+                    .isZero();
         }
         assertThat(export(file.toString(), "-y", "--prefix=a").code()).isZero();
         assertThat(file).content().contains("_value");
