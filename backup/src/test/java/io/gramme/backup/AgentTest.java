@@ -9,6 +9,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.backup.agent.AgentPorts.FeedTarget;
 import io.gramme.backup.agent.AgentSettings;
 import io.gramme.backup.catalog.RestorePoint;
+import io.gramme.backup.format.Commit;
+import io.gramme.backup.format.Names;
 import io.gramme.backup.store.ObjectStore;
 import java.io.IOException;
 import java.time.Duration;
@@ -163,6 +165,40 @@ class AgentTest {
         cluster.stopped = false;
         backup.run(20);
         backup.assertUpToDate();
+    }
+
+    @Test
+    void takesTokensAndFencesFromTheNewerBranchEvenIfTheOtherIsLonger() throws IOException {
+        backup.start(DEFAULTS);
+        backup.run(20);
+        String generation = backup.generations().get(0);
+        Commit stale = backup.repository.lastCommit(generation);
+        cluster.setting = "revoked";
+        cluster.fence = 77;
+        backup.run(20);
+        long newest = Names.sequenceOf(backup.repository.commits(generation).lastKey());
+
+        for (long sequence = Names.sequenceOf(stale.name()) + 1; sequence <= newest + 1; sequence++) {
+            stale = new Commit(
+                    Names.commit(generation, sequence, "0123456789abcdef"),
+                    stale.name(),
+                    stale.cluster(),
+                    stale.term(),
+                    stale.ring(),
+                    stale.home(),
+                    stale.at() + 1,
+                    List.of(),
+                    List.of(),
+                    stale.metadata(),
+                    stale.regionLagMillis(),
+                    stale.highestToken(),
+                    stale.totals(),
+                    stale.parts());
+            backup.repository.putCommit(stale);
+        }
+
+        assertThat(backup.catalog.highestToken()).isEqualTo(77);
+        assertThat(backup.catalog.readTokens().asText()).isEqualTo("tokens at revoked");
     }
 
     @Test

@@ -112,6 +112,18 @@ class RestorePoliciesIT {
     }
 
     @Test
+    void closesNoBucketWhileKeysHaveConflicts() {
+        on("POST /v1/batch", 200, "{'results':[{'status':412}]}");
+        on("GET /v1/kv/b/k", 200, "{'siblings':[{'text':'other'}]}");
+
+        Result result = restore("--all");
+
+        assertThat(result.code()).as("%s", result).isEqualTo(ExitCodes.ERROR);
+        assertThat(result.err()).contains("b stays open", "gramme bucket set b state=closed");
+        assertThat(settingsChanges()).contains("PATCH /v1/buckets/b {'quota':1024,'protected':true}");
+    }
+
+    @Test
     void allDropsNoBucketThatWasWrittenDuringTheRestore() {
         node.enqueue("GET /v1/kv/gone", 200, Map.of(), "{\"keys\":[{\"key\":\"new\"}]}");
 

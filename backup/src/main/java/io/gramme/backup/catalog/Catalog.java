@@ -226,6 +226,9 @@ public final class Catalog {
         for (String name : newestFirst()) {
             Commit commit = hasCopy ? repository.newestCommit(name) : lastCommit(name, "fences");
             highest = Math.max(highest, commit == null ? 0 : commit.highestToken());
+            for (Commit forked : repository.forkedCommits(name)) {
+                highest = Math.max(highest, forked.highestToken());
+            }
             hasCopy |= commit != null && commit.hasMarks();
         }
         return highest;
@@ -240,6 +243,9 @@ public final class Catalog {
         for (String name : newestFirst()) {
             Commit commit = lastCommit(name, "revocations of tokens");
             if (commit != null) {
+                for (Commit forked : repository.forkedCommits(name)) {
+                    commit = forked.at() > commit.at() ? forked : commit;
+                }
                 return repository.readMetadata(commit.metadata()).path("tokens");
             }
         }

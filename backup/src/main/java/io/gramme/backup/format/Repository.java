@@ -6,6 +6,7 @@ import io.gramme.backup.store.StoreRefusedException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,16 +146,27 @@ public final class Repository {
 
     /** Refuses a key file from before a rotation, or from a separate one. The marker tests only the first key. */
     public void requireNewestKey() throws IOException {
+        String commit = newestCommitIfKeyIsUnknown();
+        if (commit != null) {
+            throw lacksKey(commit);
+        }
+    }
+
+    /** Whether the key file is outdated. If it is not, an object that names an unknown key is damaged. */
+    public boolean lacksNewestKey() throws IOException {
+        return newestCommitIfKeyIsUnknown() != null;
+    }
+
+    private @Nullable String newestCommitIfKeyIsUnknown() throws IOException {
         try {
             for (String generation : generations().descendingSet()) {
                 if (lastCommit(generation) != null) {
-                    return;
+                    break;
                 }
             }
+            return null;
         } catch (DamagedObjectException e) {
-            if (e.fault().equals(BackupKey.UNKNOWN_KEY)) {
-                throw lacksKey(e.object());
-            }
+            return e.fault().equals(BackupKey.UNKNOWN_KEY) ? e.object() : null;
         }
     }
 
@@ -247,6 +260,25 @@ public final class Repository {
             }
         }
         return null;
+    }
+
+    /**
+     * The readable commits that share their sequence number with another. Two agents have written them, and one may be
+     * newer than the commit with the highest number.
+     */
+    public List<Commit> forkedCommits(String generation) throws IOException {
+        Map<Long, List<String>> bySequence = commits(generation).keySet().stream()
+                .collect(Collectors.groupingBy(Names::sequenceOf, TreeMap::new, Collectors.toList()));
+        List<Commit> forked = new ArrayList<>();
+        for (List<String> names : bySequence.values()) {
+            for (String name : names.size() > 1 ? names : List.<String>of()) {
+                Commit commit = tryCommit(name);
+                if (commit != null) {
+                    forked.add(commit.withoutParts());
+                }
+            }
+        }
+        return forked;
     }
 
     private @Nullable Commit tryCommit(String name) throws IOException {

@@ -37,9 +37,9 @@ public final class StoreId {
 
     static boolean matches(String recorded, ObjectStore store) throws IOException {
         Matcher id = SUFFIX.matcher(recorded);
-        return recorded.equals(store.location())
+        return store.isAt(recorded)
                 || (id.find()
-                        && locationOf(recorded).equals(store.location())
+                        && store.isAt(locationOf(recorded))
                         && !store.list(PREFIX + id.group(1)).isEmpty());
     }
 }

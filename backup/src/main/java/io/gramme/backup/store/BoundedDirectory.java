@@ -4,6 +4,7 @@ import io.gramme.common.text.Units;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -53,6 +54,20 @@ public final class BoundedDirectory implements ObjectStore {
     @Override
     public String location() {
         return files.location();
+    }
+
+    /** A symbolic link or a second mount gives a directory another path. */
+    @Override
+    public boolean isAt(String location) throws IOException {
+        return location.equals(location()) || call("open " + location, 0, () -> isSameDirectory(location));
+    }
+
+    private boolean isSameDirectory(String location) {
+        try {
+            return Files.isSameFile(Path.of(location), Path.of(location()));
+        } catch (IOException | InvalidPathException notOnThisMachine) {
+            return false;
+        }
     }
 
     @Override

@@ -18,6 +18,11 @@ public interface ObjectStore extends Closeable {
     /** The location as a user would give it, without credentials. */
     String location();
 
+    /** Whether a location names this store. */
+    default boolean isAt(String location) throws IOException {
+        return location.equals(location());
+    }
+
     /**
      * Stores an object durably and atomically, and replaces one of the same name. A failed put may still happen.
      *

@@ -125,7 +125,7 @@ final class Restore {
                         + report.path("undo").asText());
             }
         }
-        job.settings.executePolicies(job.note);
+        job.settings.executePolicies(job.note, conflicts.keys > 0);
         if (hasFences) {
             job.console.note("waiting until new fencing tokens exceed the restored fences");
             long elapsedMillis = job.cluster.estimateMillis() - writingSinceMillis;

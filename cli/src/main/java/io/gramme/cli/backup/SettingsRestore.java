@@ -28,7 +28,7 @@ final class SettingsRestore {
     private final LiveCluster cluster;
     private final Console console;
     private final Map<String, ObjectNode> changes = new TreeMap<>();
-    private final Map<String, JsonNode> policies = new TreeMap<>();
+    private final Map<String, ObjectNode> policies = new TreeMap<>();
 
     /** The names to retire, because their buckets had been dropped. */
     private final List<String> drops = new ArrayList<>();
@@ -217,9 +217,13 @@ final class SettingsRestore {
         changes.forEach(cluster::putSettings);
     }
 
-    void executePolicies(RestoreNote note) {
+    void executePolicies(RestoreNote note, boolean hasConflicts) {
         policies.forEach((target, policy) -> {
-            if (!cluster.patchPolicy(target, policy)) {
+            if (hasConflicts && policy.remove("state") != null) {
+                console.warn("the saved bucket was closed, but " + target + " stays open so that you can settle the"
+                        + " conflicts; to close it afterwards, run " + setState(target, BucketPolicies.CLOSED));
+            }
+            if (policy.isEmpty() || !cluster.patchPolicy(target, policy)) {
                 return;
             }
             if (policy.has("quota") && cluster.isFull(target)) {

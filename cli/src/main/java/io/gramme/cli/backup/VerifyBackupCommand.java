@@ -2,7 +2,6 @@ package io.gramme.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.gramme.backup.format.BackupKey;
 import io.gramme.backup.format.Repository;
 import io.gramme.cli.api.AdminClient;
 import io.gramme.cli.api.CliContext;
@@ -64,9 +63,7 @@ final class VerifyBackupCommand implements Callable<Integer> {
         boolean isIntact = !BackupReport.isDamaged(report) && report.has("complete");
         report.put("intact", isIntact);
         // An outdated copy of the key file is no reason for an alert.
-        boolean lacksKey = report.path("faults")
-                .valueStream()
-                .anyMatch(fault -> fault.asText().endsWith(BackupKey.UNKNOWN_KEY));
+        boolean lacksKey = BackupReport.isDamaged(report) && repository.lacksNewestKey();
         report.put(
                 "reported",
                 status != null && !lacksKey && (isIntact || BackupReport.isDamaged(report)) && send(report));

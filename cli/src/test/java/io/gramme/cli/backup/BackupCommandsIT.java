@@ -402,6 +402,23 @@ class BackupCommandsIT {
     }
 
     @Test
+    void aVerificationThroughALinkReportsADamagedKeyIdToTheCluster() throws Exception {
+        operator.backUpOneKey();
+        operator.setStatus("on", store, "");
+        Path link = Files.createSymbolicLink(dir.resolve("link"), store);
+        Path object = objects("data").get(0);
+        byte[] bytes = Files.readAllBytes(object);
+        bytes[2] ^= 1;
+        Files.write(object, bytes);
+
+        Result result = backup("verify", "--from", link, "--key-file", key);
+
+        assertThat(result.out()).contains("unknown key");
+        assertExit(result, ExitCodes.ERROR, "the backup is damaged");
+        assertThat(cluster.requests("PUT /v1/admin/backup/verification")).hasSize(1);
+    }
+
+    @Test
     void doesNotInstallAnUnrelatedKeyAsTheRotatedOne() {
         backup("create-key", key);
         KeyFile.create(dir.resolve("backup.key.rotated"), BackupKey.generate());
