@@ -238,7 +238,7 @@ class TokenSpreadSimTest {
         }
     }
 
-    /** The response reports that the revocation is still waiting to be stored. */
+    /** It is no success, because a restart would undo it. */
     @Test
     void aRevocationAppliesOnANodeWithAFullDisk() throws Exception {
         PurgeFixture fixture = clusterWithRootToken(62);
@@ -246,10 +246,10 @@ class TokenSpreadSimTest {
         awaitApplied(fixture.cluster, create(fullNode, "app", Permission.READ));
         fullNode.spec.files.setCapacity(64 << 20);
         fullNode.spec.files.setOtherUsageBytes(64 << 20);
-        assertThat(awaitApplied(fixture.cluster, revoke(fullNode, "app"))
-                        .replication()
-                        .diskFull())
-                .isTrue();
+        for (int attempt = 0; attempt < 2; attempt++) {
+            EditResult unsaved = awaitResult(fixture.cluster, revoke(fullNode, "app"));
+            assertThat(((Refused) unsaved).reason()).isEqualTo(Reason.NOT_SAVED);
+        }
         assertThat(status(fullNode, "app")).isEqualTo(AccessTokenStatus.REVOKED);
         EditResult refused = awaitResult(fixture.cluster, create(fullNode, "more", Permission.READ));
         assertThat(((Refused) refused).reason()).isEqualTo(Reason.DISK_FULL);

@@ -34,8 +34,10 @@ public interface AccessTokenEditor {
         NO_ADMIN_LEFT,
         /** A majority of the nodes is unreachable. */
         NO_MAJORITY,
-        /** This node's disk is full. */
+        /** This node's disk is full, and nothing was changed. */
         DISK_FULL,
+        /** This node has applied the change, but cannot store or replicate it until its disk has space. */
+        NOT_SAVED,
         /** The deadline had passed. */
         LATE,
         /** The token does not exist. */

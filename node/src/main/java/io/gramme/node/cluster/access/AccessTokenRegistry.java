@@ -336,13 +336,18 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
             Deadline deadline,
             Consumer<EditResult> onEdited,
             Function<ReplicationResult, EditResult> toResult) {
-        map.edit(
-                next,
-                deadline,
-                replication -> onEdited.accept(
-                        replication.late()
-                                ? new Refused(Reason.LATE, deadline.describeExpiry())
-                                : toResult.apply(replication)));
+        map.edit(next, deadline, replication -> {
+            if (replication.late()) {
+                onEdited.accept(new Refused(Reason.LATE, deadline.describeExpiry()));
+            } else if (replication.diskFull()) {
+                onEdited.accept(new Refused(
+                        Reason.NOT_SAVED,
+                        "this node's disk is full, so the change reaches no other node, and is lost if this one"
+                                + " restarts before it has space; send the request to another node"));
+            } else {
+                onEdited.accept(toResult.apply(replication));
+            }
+        });
     }
 
     @Override
@@ -409,7 +414,13 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
                     ? name + " is defined in this node's configuration; remove it from the configuration of every node"
                     : "there is no token " + Redaction.redact(name)
                             + " on this node; gramme token list also shows those in other nodes' configurations";
-            onEdited.accept(new Refused(isConfigured(name) ? Reason.CONFLICT : Reason.UNKNOWN, message));
+            Refused refused = new Refused(isConfigured(name) ? Reason.CONFLICT : Reason.UNKNOWN, message);
+            if (next.values().stream().anyMatch(entry -> entry.spec().name().equals(name))) {
+                // The earlier revocation may still be waiting for disk space.
+                edit(next, deadline, onEdited, replication -> refused);
+            } else {
+                onEdited.accept(refused);
+            }
         } else if (!force && lastAdminExpiry(next) < minAdminExpiry()) {
             onEdited.accept(new Refused(Reason.NO_ADMIN_LEFT, lastAdminMessage(name, lastAdminExpiry(next) > 0)));
         } else {

@@ -2133,7 +2133,7 @@ paths:
       summary: Creates an access token and responds once all live nodes have it. The first token must allow admin on all buckets.
       requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/TokenWish"}}}}
       x-elsewhere: {statuses: ["201"], test: TokenRouteTest}
-      responses: {"201": {description: The new token. Its secret is returned only once., content: {application/json: {schema: {$ref: "#/components/schemas/MadeToken"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
+      responses: {"201": {description: The new token. Its secret is returned only once., content: {application/json: {schema: {$ref: "#/components/schemas/MadeToken"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "413": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "507": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/tokens, body: '{"name":"app","allow":["read","write"]}', status: 409, problem: no-admin-left}
         - {path: /v1/admin/tokens, body: '{"name":"app"}', status: 400, problem: invalid-parameter}
@@ -2146,7 +2146,7 @@ paths:
       summary: Permanently revokes all tokens with this name, on all nodes.
       parameters: [{name: force, in: query, schema: {type: boolean}, description: Allows revoking the last admin token.}]
       x-elsewhere: {statuses: ["200", "409"], test: TokenRouteTest}
-      responses: {"200": {description: The token is revoked on all nodes except those listed., content: {application/json: {schema: {$ref: "#/components/schemas/Reach"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}}
+      responses: {"200": {description: The token is revoked on all nodes except those listed., content: {application/json: {schema: {$ref: "#/components/schemas/Reach"}}}}, "400": {$ref: "#/components/responses/Problem"}, "401": {$ref: "#/components/responses/Unauthorized"}, "429": {$ref: "#/components/responses/RateLimited"}, "403": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "507": {$ref: "#/components/responses/Problem"}}
       x-examples:
         - {path: /v1/admin/tokens/none, status: 404, problem: no-such-token}
         - {path: "/v1/admin/tokens/none?force=perhaps", status: 400, problem: invalid-parameter}

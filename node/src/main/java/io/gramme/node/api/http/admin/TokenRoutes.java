@@ -231,11 +231,6 @@ public final class TokenRoutes implements AdminRoutes {
         if (applied.firstToken()) {
             notes.add("this is the first token: every request now needs one, including those of connected clients");
         }
-        if (applied.replication().diskFull()) {
-            notes.add(
-                    "this node's disk is full: other nodes receive the change once space is available; if it is urgent,"
-                            + " send the request to another node");
-        }
         return json;
     }
 
@@ -250,6 +245,7 @@ public final class TokenRoutes implements AdminRoutes {
             case NO_ADMIN_LEFT -> Problem.of(409, "no-admin-left", refused.message());
             case NO_MAJORITY -> Problem.of(503, "node-unreachable", refused.message());
             case DISK_FULL -> Problem.of(507, "disk-full", refused.message());
+            case NOT_SAVED -> Problem.of(507, "disk-full", refused.message()).withUnknownOutcome();
             case LATE -> Problem.late(exchange.deadline());
             case UNKNOWN -> Problem.of(404, "no-such-token", refused.message());
         };
