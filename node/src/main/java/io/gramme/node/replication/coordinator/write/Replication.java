@@ -28,6 +28,7 @@ import io.gramme.node.store.causality.LocalWriteResult;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.storage.Prefetcher.Part;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Durability;
 import io.gramme.ring.Key;
@@ -298,13 +299,23 @@ final class Replication implements RequestTimer.Timed {
         });
     }
 
-    /** Stores a hint next to the local copy. It does not count towards W, so its fsync is not awaited. */
+    /**
+     * Stores a hint next to the local copy. It does not count towards W, so its fsync is not awaited. The request may
+     * have ended, and its key may have left the cache since.
+     */
     private void storeHint(int[] owners) {
-        if (round.copy.isWritable()) {
-            HintStore.Recipients recipients = new HintStore.Recipients(round.route.partition(), owners, level.count());
-            shard.hintCopy(subject.store(), subject.key(), recipients)
-                    .receive(subject.kind(), subject.record(), durability -> {});
-        }
+        HintStore.Recipients recipients = new HintStore.Recipients(round.route.partition(), owners, level.count());
+        LocalCopy copy = round.copy;
+        subject.store()
+                .records()
+                .storage()
+                .prefetcher()
+                .whenCached(subject.key(), Part.RECORD, encoded.length(), () -> {
+                    if (copy.isWritable()) {
+                        shard.hintCopy(subject.store(), subject.key(), recipients)
+                                .receive(subject.kind(), subject.record(), durability -> {});
+                    }
+                });
     }
 
     /** Waits for the newer ring that a replica reported, then sends the record to that ring's owners. */
