@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,8 +89,14 @@ final class SafeStopCheck {
     private void requirePermission(int asked, int victim) {
         long deadlineNanos = run.loop.nowNanos() + TIMEOUT.toNanos();
         Ring ring = Objects.requireNonNull(cluster.node(victim).ring());
-        boolean survives = ring.region().replicas() >= 3 && ring.localMembers().size() >= 3;
+        // A cancelled change of N can leave partitions with fewer owners than N.
+        boolean survives = IntStream.range(0, ring.shape().partitions().count())
+                .allMatch(partition -> ring.current(partition).size() >= 3);
         String refusal = ask(asked, victim);
+        if (survives && refusal != null) {
+            // An earlier phase may have left clocks ahead. That is a fault, which the operator corrects first.
+            cluster.machines().forEach(machine -> machine.clock().correctWall());
+        }
         while (survives && refusal != null && run.loop.nowNanos() < deadlineNanos) {
             cluster.run(Duration.ofSeconds(1));
             refusal = ask(asked, victim);

@@ -37,6 +37,7 @@ final class Availability {
     /** The members that may stand in for an owner. */
     private final BitSet fallbacks = new BitSet();
 
+    private final int size;
     private final int fullSize;
     private final boolean allDrained;
 
@@ -58,6 +59,7 @@ final class Availability {
                 .filter(member -> reachable.containsKey(member.index()))
                 .toList();
         up.forEach(member -> classify(member, reachable.getOrDefault(member.index(), Set.of())));
+        this.size = up.size();
         this.allDrained = !up.isEmpty() && drained.cardinality() == up.size();
     }
 
@@ -90,6 +92,22 @@ final class Availability {
                 >= Math.min(
                         target.size(),
                         Quorums.defaultWrite(quorums, ring, partition).count());
+    }
+
+    /**
+     * Whether a moving partition needs fallbacks for both its old and its new owners. A fallback stands in for the owner
+     * that fails first, so the loss of any member, even a full one, may leave one of the two sets without a quorum.
+     */
+    boolean sharesFallbacks(int partition) {
+        return isWritable(partition)
+                && !hasTargetQuorum(partition)
+                && count(ring.current(partition), writers)
+                        < Quorums.defaultWrite(quorums, ring, partition).count();
+    }
+
+    /** The number of members that serve. */
+    int size() {
+        return size;
     }
 
     /** Whether a partition has all its owners, and each of them serves reads and stores writes. */

@@ -54,7 +54,11 @@ final class StopCheck {
     }
 
     /** What a member that takes requests can do before and after the stop; {@code after} is null if it stops. */
-    private record Change(Availability before, @Nullable Availability after) {}
+    private record Change(Availability before, @Nullable Availability after) {
+        boolean risksFallback(int partition) {
+            return after != null && after.size() < before.size() && before.sharesFallbacks(partition);
+        }
+    }
 
     /** @param stopping members of one region */
     StopCheck(Ring ring, MemberLinks links, List<Member> stopping) {
@@ -152,7 +156,8 @@ final class StopCheck {
         for (Change change : changes) {
             boolean before = ability.test.test(change.before, partition);
             boolean after = change.after != null && ability.test.test(change.after, partition);
-            if (before && !after && change.after != null) {
+            if (change.after != null
+                    && ((before && !after) || (ability == Ability.WRITE && change.risksFallback(partition)))) {
                 return true;
             }
             wasServed |= before;
