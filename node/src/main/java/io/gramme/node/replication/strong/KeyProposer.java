@@ -223,7 +223,10 @@ final class KeyProposer {
         List<Queued> deferred = new ArrayList<>();
         List<Queued> withoutRoom = new ArrayList<>();
         batched = new ArrayList<>(Math.min(MAX_BATCH, queue.size()));
-        while (batched.size() < dependencies.shard().scaled(MAX_BATCH) && !queue.isEmpty()) {
+        boolean isBlocked = OwnerClient.isBlockedByFullDisks(route);
+        while (batched.size() < dependencies.shard().scaled(MAX_BATCH)
+                && !queue.isEmpty()
+                && !(isBlocked && isNextOfOtherKind())) {
             Queued entry = queue.remove();
             if (nowNanos - entry.job.deadline().dueNanos() >= 0
                     || entry.job.deadline().hasPassed()
@@ -245,9 +248,9 @@ final class KeyProposer {
         });
         if (batch == null) {
             fail(Cause.NOT_READY);
-        } else if (batch.addsData() && OwnerClient.isBlockedByFullDisks(route)) {
+        } else if (batch.addsData() && isBlocked) {
             // A vote of this node alone would be completed by a rewrite, which full disks accept.
-            fail(Cause.DISK_FULL);
+            refuseNewValues();
         } else if (batch.isChanged()) {
             accept(route, baseRecord, batch);
         } else {
@@ -257,14 +260,31 @@ final class KeyProposer {
         withoutRoom.forEach(entry -> entry.onOutcome.accept(new Undecided(Cause.BUCKET_FULL, false)));
     }
 
+    /** Full disks refuse a batch as a whole, so new values must not share one with reads, deletes and releases. */
+    private boolean isNextOfOtherKind() {
+        return !batched.isEmpty() && mayAddData(batched.get(0).proposal) != mayAddData(queue.element().proposal);
+    }
+
+    private static boolean mayAddData(Proposal proposal) {
+        StrongCommand.Kind kind = proposal.command().kind();
+        return kind == StrongCommand.Kind.PUT || kind == StrongCommand.Kind.ADD || kind == StrongCommand.Kind.ACQUIRE;
+    }
+
+    /** Fails the batch, and the queued requests that would fail likewise. The others go on. */
+    private void refuseNewValues() {
+        List<Queued> refused = new ArrayList<>(batched);
+        queue.stream().filter(entry -> mayAddData(entry.proposal)).forEach(refused::add);
+        queue.removeIf(entry -> mayAddData(entry.proposal));
+        batched = List.of();
+        processNext();
+        refused.forEach(entry -> entry.onOutcome.accept(new Undecided(Cause.DISK_FULL, entry.mayBeApplied)));
+    }
+
     /** The quota would refuse the change, and the receipt of a refused repeat would need a new record. */
     private boolean hasNoRoomForRefusal(Proposal proposal, KeyRecord baseRecord) {
-        StrongCommand.Kind kind = proposal.command().kind();
         return proposal.repeat()
                 && baseRecord.siblings().isEmpty()
-                && (kind == StrongCommand.Kind.PUT
-                        || kind == StrongCommand.Kind.ADD
-                        || kind == StrongCommand.Kind.ACQUIRE)
+                && mayAddData(proposal)
                 && dependencies.shard().quotas.isFullOfTombstones(key.bucket());
     }
 

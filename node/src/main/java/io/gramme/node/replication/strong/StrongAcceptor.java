@@ -14,6 +14,7 @@ import io.gramme.node.cluster.transport.StrongMessage.Prepare;
 import io.gramme.node.cluster.transport.StrongMessage.Promise;
 import io.gramme.node.cluster.transport.StrongMessage.VoteCheck;
 import io.gramme.node.cluster.transport.StrongMessage.VoteCheckReply;
+import io.gramme.node.replication.coordinator.Leases;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.ActorMarker;
@@ -223,13 +224,24 @@ final class StrongAcceptor {
             respond.accept(new BallotRejected(StrongState.of(newest).ballot()));
             return false;
         }
-        return store(accept, record, respond);
+        return store(accept, record, newest, respond);
     }
 
-    private boolean store(Accept accept, KeyRecord record, Consumer<Message> respond) {
+    private static Storage.WriteKind kindOf(Accept accept, @Nullable KeyRecord replaced, int bytes) {
+        if (!accept.addsNoData()) {
+            return Storage.WriteKind.ORDINARY;
+        } else if (replaced == null) {
+            return Storage.WriteKind.RELIEF;
+        }
+        return replaced.siblings().stream().anyMatch(version -> Leases.isLease(version.content()))
+                ? Storage.WriteKind.LEASE
+                : Storage.WriteKind.RELIEF.forSizes(replaced.valueBytes(), bytes);
+    }
+
+    private boolean store(Accept accept, KeyRecord record, @Nullable KeyRecord replaced, Consumer<Message> respond) {
         RecordStore records = records();
         Storage.Entry entry = records.entryOf(new StoredRecord(ActorMarker.VOTE, record));
-        Storage.WriteKind kind = accept.addsNoData() ? Storage.WriteKind.RELIEF : Storage.WriteKind.ORDINARY;
+        Storage.WriteKind kind = kindOf(accept, replaced, entry.payload().length);
         Storage.ReserveOutcome outcome = records.storage().reserve(kind, entry.payload().length);
         if (outcome instanceof Storage.Refused refused) {
             respond.accept(

@@ -235,7 +235,8 @@ final class StrongHandler {
             case DISK_FULL ->
                 "too few of the key's owners have disk space for a majority; reads and deletes may still work";
             case QUOTA_EXCEEDED -> BucketRefusals.QUOTA_DETAIL;
-            case OVERLOADED -> "the key's proposer has too many queued requests, or no memory for its value";
+            case OVERLOADED ->
+                "the key's proposer has too many queued requests or no memory for its value, or the owners' disks are behind";
             case QUORUM_TIMEOUT ->
                 "a majority of the key's owners" + inHomeRegion(route) + " did not agree within "
                         + request.deadline().timeoutMillis() + " ms";

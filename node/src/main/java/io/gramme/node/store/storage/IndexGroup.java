@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -219,6 +220,16 @@ public final class IndexGroup implements AutoCloseable {
         List<String> lastMergeInputs = merges.get(merges.size() - 1).inputs();
         int firstFree = runs().indexOf(lastMergeInputs.get(lastMergeInputs.size() - 1)) + 1;
         return merges.size() < MAX_MERGES ? planMergeFrom(firstFree, removalFilter) : null;
+    }
+
+    /** Like {@link #planMerge}, for the runs that are newer than all kept ones, and only if no merge is in progress. */
+    public @Nullable RunBuild planMergeAfter(Predicate<String> isKept, RunBuild.RemovalFilter removalFilter) {
+        List<String> names = runs();
+        int first = names.size();
+        while (first > 0 && !isKept.test(names.get(first - 1))) {
+            first--;
+        }
+        return merges.isEmpty() && first > 0 ? planMergeFrom(first, removalFilter) : null;
     }
 
     private @Nullable RunBuild planMergeFrom(int first, RunBuild.RemovalFilter removalFilter) {

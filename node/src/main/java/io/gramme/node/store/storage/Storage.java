@@ -219,7 +219,7 @@ public interface Storage {
         return first.items().isEmpty() && !first.failed();
     }
 
-    /** The purpose of a reservation. Each kind may use more of a full disk than the one before. */
+    /** The purpose of a reservation. Each kind may use at least as much of a full disk as the one before. */
     enum WriteKind {
         /** A client's or a peer's new data, which stops at the watermark. */
         ORDINARY,
@@ -227,6 +227,8 @@ public interface Storage {
         REPAIR,
         /** Deletes and small changes of state. */
         RELIEF,
+        /** Renewals and releases of locks. They stop with the deletes, but wait for compaction later than those do. */
+        LEASE,
         /** Writes that free more than they need: removals, purges and deletes of large values. */
         RECLAIM,
         /** Records that compaction moves. */

@@ -44,6 +44,7 @@ public final class TermIndexes {
     private final Map<Long, TermIndex> byId = new LinkedHashMap<>();
     private Map<ByteBuffer, List<TermIndex>> maintainedByBucket = Map.of();
     private long uncommittedBytes;
+    private Set<IndexSpec> wanted = Set.of();
     private boolean awaitsFlush;
     private @Nullable IndexDamage damage;
 
@@ -84,6 +85,7 @@ public final class TermIndexes {
      * @return whether an index was created
      */
     public boolean define(Set<IndexSpec> wanted) {
+        this.wanted = wanted;
         int countBefore = byId.size();
         for (TermIndex index : byId.values()) {
             if (!index.isDropped() && !wanted.contains(index.spec())) {
@@ -207,6 +209,11 @@ public final class TermIndexes {
                 .filter(index -> index.state() == State.DISCARDING)
                 .map(index -> index.spec().id())
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Whether an index has been created again, and cannot be filled before its earlier entries are discarded. */
+    public boolean awaitsDiscard() {
+        return byId.values().stream().anyMatch(index -> index.isDropped() && wanted.contains(index.spec()));
     }
 
     /** Forgets a dropped index whose entries a merge of all runs has discarded. */

@@ -101,6 +101,60 @@ class RemovalMatrixTest {
         volume.client().expect(204, "PUT /v1/kv/other/new value");
     }
 
+    @Test
+    void anIndexThatIsCreatedAgainUnderASnapshotIsBuiltUpToTheWatermark() {
+        SmallVolume volume = new SmallVolume(Kind.PLAIN, true, false);
+        volume.fill(0.6, 34 << 20, false);
+        String create = "PUT /v1/indexes/other/empty {\"fields\":[\"/a\"]}";
+        volume.client().send(create);
+        volume.run(Duration.ofSeconds(15));
+        volume.takeSnapshot();
+        volume.client().expect(200, "DELETE /v1/indexes/other/empty");
+
+        volume.client().send(create);
+        volume.run(Duration.ofSeconds(60));
+
+        assertThat(volume.usedBytes() * 100 / SmallVolume.CAPACITY_BYTES).isBetween(82L, 89L);
+        assertThat(volume.client().send("GET /v1/indexes/other/empty").text()).contains("delete snapshots");
+        volume.deleteSnapshot();
+        volume.run(Duration.ofSeconds(60));
+        assertThat(volume.client().send("GET /v1/indexes/other/empty").text()).contains("\"ready\"");
+    }
+
+    @Test
+    void thePurgeOfDocumentsThatASnapshotKeepsLeavesTheSpaceOfDeletes() {
+        SmallVolume volume = new SmallVolume(Kind.DOCUMENTS, true, false);
+        volume.fill(1, 24 << 20, true);
+        long bucketBytes = volume.bucketBytes();
+        volume.takeSnapshot();
+
+        IntStream.range(0, 5).forEach(minute -> volume.run(Duration.ofMinutes(1)));
+
+        assertThat(volume.peakBytes()).isLessThan(SmallVolume.CAPACITY_BYTES * 95 / 100);
+        volume.deleteSnapshot();
+        volume.awaitBucketBytes(bucketBytes / 2);
+    }
+
+    @Test
+    void theRunsThatFollowThoseOfASnapshotAreMergedOnAFullDisk() {
+        SmallVolume volume = new SmallVolume(Kind.PLAIN, true, false);
+        volume.fill(1, 24 << 20, false);
+        volume.takeSnapshot();
+        volume.client().expect(200, "DELETE /v1/indexes/big/tags");
+
+        for (int round = 0; round < 200; round++) {
+            volume.disk().setOtherUsageBytes(0);
+            volume.disk().setOtherUsageBytes(SmallVolume.CAPACITY_BYTES * 91 / 100 - volume.usedBytes());
+            volume.run(Duration.ofSeconds(10));
+        }
+
+        // A run has two files. Without merges, each group would have more than a dozen runs.
+        assertThat(volume.disk().list("index"))
+                .isNotEmpty()
+                .allSatisfy(group ->
+                        assertThat(volume.disk().list("index/" + group)).hasSizeLessThan(20));
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"PLAIN", "ONE_COLLECTION"})
     void deletesNeitherWaitForNorForceAMergeOfRunsThatASnapshotKeeps(Kind kind) {

@@ -19,6 +19,7 @@ import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.StrongRequest.Attempt;
+import io.gramme.node.replication.coordinator.StrongResult;
 import io.gramme.node.replication.coordinator.StrongResult.Applied;
 import java.time.Duration;
 import java.util.List;
@@ -168,6 +169,22 @@ class StrongDurabilitySimTest {
 
         assertThat(fixture.a.read(SETTLE)).isEqualTo("v");
         fixture.c.apply(DELETE);
+        assertThat(fixture.b.get()).isEqualTo(StrongNode.ABSENT);
+    }
+
+    @Test
+    void aDeleteOnFullDisksDoesNotFailWithThePutsThatAreQueuedAroundIt() {
+        StrongFixture fixture = StrongFixture.withThreeNodes();
+        fixture.a.apply(put("v"));
+        fixture.nodes.forEach(StrongNode::fillDisk);
+        fixture.run(Duration.ofSeconds(15));
+
+        fixture.a.begin(SETTLE);
+        fixture.a.begin(put("w"));
+        Call delete = fixture.a.begin(DELETE);
+        fixture.a.begin(put("x"));
+
+        assertThat(delete.await()).isInstanceOf(StrongResult.Applied.class);
         assertThat(fixture.b.get()).isEqualTo(StrongNode.ABSENT);
     }
 }

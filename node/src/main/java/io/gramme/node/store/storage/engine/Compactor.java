@@ -5,6 +5,7 @@ import io.gramme.node.store.storage.log.SegmentFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +80,8 @@ final class Compactor {
         context.diskPressure().tight = selector.headroom().isTight(selector.logBytes());
         context.diskPressure().reclaiming = relocation != null || selector.isFreeingSpace() || packing.isPressing();
         context.diskPressure().diskShare = selector.diskShare();
+        context.diskPressure().linkedSegments =
+                context.writer().diskSpace().isFull() ? selector.linkedSegments() : Set.of();
         boolean isIdle = relocation == null && !selector.isFreeingSpace() && !packing.delaysRequests();
         packing.execute(relocation != null);
         if (relocation != null) {

@@ -1,6 +1,7 @@
 package io.gramme.node.store.storage.engine;
 
 import io.gramme.node.store.storage.Storage.WriteKind;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What the compactor's last survey found out about the disk. Written by the compactor, and read by all shards. */
@@ -16,6 +17,9 @@ final class DiskPressure {
 
     /** Whether the log may hold the values of a dropped bucket. */
     volatile boolean hasDroppedBuckets;
+
+    /** The paths of the segments that snapshots link to. It is kept current only while the disk is full. */
+    volatile Set<String> linkedSegments = Set.of();
 
     /** The failure after which packing pauses, or {@code null}. */
     volatile @Nullable String packingFailure;

@@ -44,6 +44,7 @@ final class GroupMaintenance {
     private boolean spilled;
 
     private boolean damaged;
+    private volatile boolean mergeWasRefused;
     private boolean stopped;
 
     /** @param manifestState the group's state in the manifest */
@@ -140,6 +141,15 @@ final class GroupMaintenance {
         if (!flushing) {
             mergeIfDue();
         }
+    }
+
+    /** Whether the last merge did not start, for lack of space or because of a snapshot. */
+    boolean mergeWasRefused() {
+        return mergeWasRefused;
+    }
+
+    private boolean isLinked(String run) {
+        return context.indexSpace().linkedBytes(group.number, List.of(run)) > 0;
     }
 
     /** Whether a flush has begun and its manifest is not durable yet. Until then, no other flush can start. */
@@ -327,8 +337,12 @@ final class GroupMaintenance {
         Set<Long> dropped = group.terms().discardable();
         boolean needsCleanup =
                 !dropped.isEmpty() || (hasWaiters && group.index().markerBytes() > maxMarkerBytes() / 2);
-        RunBuild build = needsCleanup ? group.index().planCleanup(removalFilter, dropped) : null;
-        boolean limitsRuns = false;
+        // While a snapshot prevents the merges of its runs, those after them must not pile up.
+        RunBuild build = mergeWasRefused ? group.index().planMergeAfter(this::isLinked, removalFilter) : null;
+        boolean limitsRuns = build != null;
+        if (build == null && needsCleanup) {
+            build = group.index().planCleanup(removalFilter, dropped);
+        }
         if (build == null) {
             build = group.index().planMerge(removalFilter);
             limitsRuns = build != null;
@@ -347,7 +361,9 @@ final class GroupMaintenance {
                     group.index().inputEntries(planned),
                     isFull || needsCleanup ? context.settings().smallMergeEntries() + 1 : 0);
             long markerBytes = limitsRuns ? 0 : group.index().markerBytes();
-            Runnable start = () -> startMerge(planned, entries, markerBytes);
+            boolean canWait =
+                    !planned.droppedIndexes().isEmpty() && !group.terms().awaitsDiscard();
+            Runnable start = () -> startMerge(planned, entries, markerBytes, canWait);
             context.background().execute(() -> context.merges().submit(entries, start));
         }
     }
@@ -356,8 +372,9 @@ final class GroupMaintenance {
      * Runs on the background executor. A merge without room lets the others go first.
      *
      * @param markerBytes the markers that the merge drops, or 0 if its purpose is to limit the number of runs
+     * @param canWait whether it ends the drop of an index that has not been created again
      */
-    private void startMerge(RunBuild merge, long entries, long markerBytes) {
+    private void startMerge(RunBuild merge, long entries, long markerBytes, boolean canWait) {
         ActiveBuild active = new ActiveBuild(context.nowNanos(), null, entries);
         context.findLinkedRuns(group.number);
         long growthBytes = growthBytes(merge.inputs(), merge.maxBytes(), markerBytes);
@@ -367,9 +384,11 @@ final class GroupMaintenance {
             // Until the next removal has to wait, the ordinary merges get their turn.
             hasWaiters = false;
         }
-        if (!isFutile
-                && !fillsDisk(merge, growthBytes)
-                && context.indexSpace().tryReserve(merge, context.roomToRewrite(context.space()))) {
+        boolean starts = !isFutile
+                && !fillsDisk(growthBytes, canWait)
+                && context.indexSpace().tryReserve(merge, context.roomToRewrite(context.space()));
+        mergeWasRefused = !starts;
+        if (starts) {
             step(merge, active, 0);
         } else {
             endMerge(merge, active);
@@ -378,13 +397,12 @@ final class GroupMaintenance {
     }
 
     /**
-     * A merge does not free the inputs that a snapshot links to, so it must not take the space that clients need. The end
-     * of an index's drop can wait longer than other merges, and leaves the space above the watermark a second time.
+     * A merge does not free the inputs that a snapshot links to, so it must not take the space that clients need. One
+     * that can wait leaves the space above the watermark a second time.
      */
-    private boolean fillsDisk(RunBuild merge, long growthBytes) {
+    private boolean fillsDisk(long growthBytes, boolean canWait) {
         Files.Space space = context.space();
-        long neededBytes =
-                context.requiredBytes(space) * (merge.droppedIndexes().isEmpty() ? 1 : 2);
+        long neededBytes = context.requiredBytes(space) * (canWait ? 2 : 1);
         return growthBytes > 0 && space.totalBytes() > 0 && growthBytes > context.roomToRewrite(space) - neededBytes;
     }
 

@@ -174,6 +174,11 @@ final class GroupedTermIndexes implements ShardTermIndexes {
             TermIndex index = group.terms().get(spec.id());
             if (index != null && index.state() == State.FILLING) {
                 return obstacle(group, index);
+            } else if (index != null
+                    && index.isDropped()
+                    && maintenanceOf(group).mergeWasRefused()) {
+                return "its disk lacks the space to remove the earlier index with these fields; delete snapshots, or"
+                        + " free other space";
             }
         }
         return null;
@@ -182,7 +187,7 @@ final class GroupedTermIndexes implements ShardTermIndexes {
     /** The fill must not take the space that clients' writes need. */
     private @Nullable String obstacle(GroupStore group, TermIndex index) {
         if (shard.log().diskSpace().isNearlyFull()) {
-            return "its disk is nearly full; free some space, or drop the index";
+            return "its disk is nearly full; delete snapshots, free other space, or drop the index";
         }
         return !group.wasRebuilt && isPaused.test(index.spec().bucket())
                 ? "the bucket has used twice its quota there; raise the quota, delete keys, or drop the index"

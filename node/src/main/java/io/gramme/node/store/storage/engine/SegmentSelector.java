@@ -287,10 +287,14 @@ final class SegmentSelector {
     }
 
     private boolean isLinked(SegmentCatalog.Segment segment) {
+        return linkedSegments().contains(SegmentFile.path(segment.number));
+    }
+
+    Set<String> linkedSegments() {
         if (linkedSegments == null) {
             linkedSegments = Snapshot.linkedSegments(context.ports().files());
         }
-        return linkedSegments.contains(SegmentFile.path(segment.number));
+        return linkedSegments;
     }
 
     private long removalsIn(int segment) {

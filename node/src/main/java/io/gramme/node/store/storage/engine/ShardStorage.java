@@ -17,12 +17,14 @@ import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.ShardNameIndex;
 import io.gramme.node.store.storage.ShardTermIndexes;
 import io.gramme.node.store.storage.Storage;
+import io.gramme.node.store.storage.log.SegmentFile;
 import io.gramme.node.store.storage.log.SegmentReader;
 import io.gramme.node.store.storage.log.ShardLog;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -345,7 +347,17 @@ final class ShardStorage implements Storage, MerkleTrees {
     public ReserveOutcome reserveForCleanup(KeySpace space, Key key, int payloadBytes) {
         prefetcher.checkMayWrite();
         boolean waits = space == KeySpace.LIVE && !closed && group(key).terms().covers(key) && awaitsMerge(group(key));
-        return waits ? reservations.waitForCompaction() : reserve(WriteKind.RECLAIM, payloadBytes);
+        WriteKind kind = isKeptBySnapshot(space, key) ? WriteKind.REPAIR : WriteKind.RECLAIM;
+        return waits ? reservations.waitForCompaction() : reserve(kind, payloadBytes);
+    }
+
+    /** The cleanup of such a record frees nothing, so it must leave the space of deletes alone. */
+    private boolean isKeptBySnapshot(KeySpace space, Key key) {
+        Set<String> linked = pressure.linkedSegments;
+        return !linked.isEmpty()
+                && !closed
+                && group(key).lookupToRead(IndexKey.of(partitions, space, key)) instanceof IndexLookup.Hit hit
+                && linked.contains(SegmentFile.path(hit.entry().segment()));
     }
 
     private boolean isBehindWithMarkers(GroupStore group, boolean isBackground) {

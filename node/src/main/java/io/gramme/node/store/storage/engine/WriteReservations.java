@@ -32,7 +32,7 @@ record WriteReservations(ShardLog log, WriteAllowance allowance, DiskPressure pr
         if (refusal == null && kind == WriteKind.ORDINARY && terms != null && terms.isBehindWithFlushes()) {
             refusal = RefusalReason.OVERLOADED;
         }
-        boolean isRemoval = kind == WriteKind.RELIEF || kind == WriteKind.RECLAIM;
+        boolean isRemoval = kind == WriteKind.RELIEF || kind == WriteKind.LEASE || kind == WriteKind.RECLAIM;
         boolean canReclaim =
                 !DiskHeadroom.explainsFailedSmallWrite(log.diskSpace().space().bytesForNewFiles());
         if (refusal == RefusalReason.DISK_FULL && isRemoval && pressure.reclaiming && canReclaim) {

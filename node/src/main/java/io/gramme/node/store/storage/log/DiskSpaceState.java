@@ -60,7 +60,7 @@ public record DiskSpaceState(
         long floorBytes = switch (kind) {
             case ORDINARY -> Long.MAX_VALUE;
             case REPAIR -> repairFloorBytes();
-            case RELIEF -> floorBytes(reserveBytes, 2);
+            case RELIEF, LEASE -> floorBytes(reserveBytes, 2);
             case RECLAIM -> floorBytes(reserveBytes, 8);
             case COMPACTION -> compactionFloorBytes(reserveBytes);
         };

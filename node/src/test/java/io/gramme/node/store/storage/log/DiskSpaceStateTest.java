@@ -24,8 +24,15 @@ class DiskSpaceStateTest {
     @Test
     void eachKindOfWriteLeavesSpaceForTheNext() {
         assertThat(Stream.of(40.0, 30.0, 11.0, 4.25, 3.2, 3.0).map(DiskSpaceStateTest::acceptedKinds))
-                .containsExactly(5L, 4L, 3L, 2L, 1L, 0L);
+                .containsExactly(6L, 5L, 4L, 2L, 1L, 0L);
         assertThat(withFree(12).accepts(WriteKind.RELIEF, 2 * MIB)).isFalse();
+    }
+
+    @Test
+    void leasesGoOnWhileSmallDeletesYieldToCompaction() {
+        assertThat(withFree(29).yieldsToCompaction(WriteKind.RELIEF)).isTrue();
+        assertThat(withFree(29).yieldsToCompaction(WriteKind.LEASE)).isFalse();
+        assertThat(withFree(19).yieldsToCompaction(WriteKind.LEASE)).isTrue();
     }
 
     @Test
