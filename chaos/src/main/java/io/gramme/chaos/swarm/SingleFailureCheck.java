@@ -83,16 +83,19 @@ final class SingleFailureCheck {
         cluster.runUntil(TIMEOUT, () -> livenessOf(claim.member, observer) == Liveness.DEAD);
         if (claim.keepsQuorums) {
             List<String> failures = liveness.probeDefaults(claim.observer);
-            // Bit rot that a member finds only now is a second failure.
-            boolean foundBitRot = run.plan.hasBitRot() && !untrusted.containsAll(untrustedMembers(observer));
-            if (!failures.isEmpty() && !foundBitRot) {
+            if (!failures.isEmpty() && !hasFoundBitRot(observer, untrusted)) {
                 report(observer, "claimed to keep its quorums, but " + failures.get(0));
             }
         }
-        if (claim.keepsVotes && !commitsReplacement(observer, claim.member)) {
+        if (claim.keepsVotes && !commitsReplacement(observer, claim.member) && !hasFoundBitRot(observer, untrusted)) {
             report(observer, "claimed to keep its voters, but cannot commit a replacement");
         }
         run.coverage.count(CoverageEvent.SINGLE_FAILURE_CHECKED);
+    }
+
+    /** Bit rot that a member finds only after the claim is a second failure. It costs that member its copies and its vote. */
+    private boolean hasFoundBitRot(RunningNode observer, Set<Integer> untrustedBefore) {
+        return run.plan.hasBitRot() && !untrustedBefore.containsAll(untrustedMembers(observer));
     }
 
     private static Set<Integer> untrustedMembers(RunningNode observer) {
