@@ -15,6 +15,10 @@ import io.gramme.node.store.storage.engine.Restore;
 import io.gramme.node.store.storage.engine.SnapshotCompanion;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
+import io.gramme.ring.change.ChangeResult;
+import io.gramme.ring.change.RingChanges;
+import io.gramme.ring.plan.Planner;
+import io.gramme.ring.plan.PlanningResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -203,6 +207,29 @@ class ClusterRestoreSimTest {
                                 .anyMatch(text -> text.contains("n5 did not return after the restore")
                                         && text.contains("are missing replicas"))));
         joinAnotherNode(restored);
+    }
+
+    @Test
+    void aRepeatedRingChangeDoesNotDelayTheNewTerm() throws Exception {
+        Process original = cluster.start(new Spec("n1", OLD_BASE_PORT, List.of(OLD_BASE_PORT)));
+        cluster.runUntil("it serves", () -> RingChangeFixture.isServing(original));
+        Process joining = cluster.start(new Spec("n2", OLD_BASE_PORT + 100, List.of(OLD_BASE_PORT)));
+        cluster.runUntil("the new node has the ring", () -> joining.ring() != null);
+        Ring ring = original.knownRing();
+        var planned = (PlanningResult.Planned) Planner.plan(ring, RingChangeFixture.joinPlan(joining));
+        Ring next = ((ChangeResult.Changed) RingChanges.commit(ring, planned.plan(), Set.of())).next();
+        joining.kill();
+        Spec spec = new Spec("n1", NEW_BASE_PORT, List.of(NEW_BASE_PORT));
+        spec.files = diskFromSnapshot(original);
+        original.kill();
+        Process restored = cluster.start(spec);
+
+        for (int tenth = 0; tenth < 300; tenth++) {
+            restored.node.control().execute(() -> restored.node.ringRegister().propose(next, result -> {}));
+            cluster.run(Duration.ofMillis(100));
+        }
+
+        assertThat(restored.knownRing().epoch().term()).isEqualTo(2);
     }
 
     @Test

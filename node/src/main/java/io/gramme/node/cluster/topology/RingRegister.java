@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides the next ring version with the current version's voters, and votes if this node is one of them. Runs at most
- * one proposal at a time. Confined to the control loop.
+ * one proposal of each kind at a time. Confined to the control loop.
  */
 public final class RingRegister {
     private static final int BUDGET_MILLIS = 5_000;
@@ -45,6 +45,7 @@ public final class RingRegister {
     private final Ports ports;
     private final RingStore ringStore;
     private final AcceptorShell acceptor;
+    /** Whether a proposal in the current term is in progress. */
     private boolean proposing;
 
     /**
@@ -78,17 +79,18 @@ public final class RingRegister {
             onResult.accept(new ProposalResult.NotProposed(refusalReason == null ? "no ring is known" : refusalReason));
             return;
         }
+        proposing = true;
         propose(known, next, known.ring().voters().nodes(), BUDGET_MILLIS, onResult);
     }
 
     /**
      * Proposes a ring in the next term to members that lost their promises of this term in a restore. It needs a
-     * majority of all members, because a minority might have been left behind by a running cluster.
+     * majority of all members, because a minority might have been left behind by a running cluster. It does not wait
+     * for a proposal in this term, which may need the new term to succeed, and may be repeated until then.
      */
     void proposeTerm(Ring next, Consumer<ProposalResult> onResult) {
         KnownRing known = ringStore.known();
         if (known == null
-                || proposing
                 || !mustAbstain(known.ring())
                 || !next.epoch().equals(known.ring().epoch().nextTerm())) {
             onResult.accept(new ProposalResult.NotProposed("there is no new term to decide"));
@@ -109,7 +111,6 @@ public final class RingRegister {
 
     private void propose(
             KnownRing known, Ring next, List<Integer> acceptors, int budgetMillis, Consumer<ProposalResult> onResult) {
-        proposing = true;
         ProposalPlan plan = new ProposalPlan(
                 idOf(known.ring(), next.epoch()),
                 acceptors,
@@ -119,7 +120,9 @@ public final class RingRegister {
                 budgetMillis,
                 phaseMillis(known.ring()));
         ProposalShell.start(plan, ports.proposals(), acceptorClient(known.ring()), outcome -> {
-            proposing = false;
+            if (next.epoch().term() == known.ring().epoch().term()) {
+                proposing = false;
+            }
             if (outcome instanceof RegisterOutcome.Decided decided) {
                 notifyNewMembers(known.ring(), new Decision(plan.id(), decided.value()));
             }
