@@ -6,7 +6,6 @@ import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.DocumentSupport;
 import io.gramme.cli.api.KeyName;
 import io.gramme.cli.api.NodeHttp.CliRequest;
-import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.data.GetCommand;
@@ -20,7 +19,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,9 +26,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,17 +87,6 @@ final class ImportWrites {
         }
     }
 
-    /**
-     * A value with its request id.
-     *
-     * @param isMerged whether it is an exported document or sibling, which concurrent writes can take beyond a limit
-     */
-    private record ValueWithId(ImportValue value, String id, boolean isMerged) {
-        ValueWithId withNewId() {
-            return new ValueWithId(value, UUID.randomUUID().toString(), isMerged);
-        }
-    }
-
     /** A line's outcome in a batch. */
     enum Outcome {
         STORED,
@@ -156,14 +141,14 @@ final class ImportWrites {
         }
 
         private boolean expiresBefore(JsonNode stored, Instant written) {
-            return timesOf(stored, "expires")
+            return StoredValues.timesOf(stored, "expires")
                     .anyMatch(time ->
                             values.stream().allMatch(value -> value.value().outlives(time, written, bucketTtl)));
         }
 
         /** Whether a stored value has a shorter lifetime than a write of this line would have given it. */
         private boolean hasShorterLifetime(JsonNode stored) {
-            return timesOf(stored, "lastModified")
+            return StoredValues.timesOf(stored, "lastModified")
                     .anyMatch(time -> expiresBefore(stored, time.minus(MAX_TIMESTAMP_LEAD)));
         }
 
@@ -179,7 +164,7 @@ final class ImportWrites {
         private boolean isSuperseded(JsonNode stored) {
             return target == Target.LAST_WRITER
                     && isSaved()
-                    && timesOf(stored, "lastModified")
+                    && StoredValues.timesOf(stored, "lastModified")
                             .anyMatch(settings.resumption().started()::isBefore);
         }
 
@@ -234,8 +219,9 @@ final class ImportWrites {
         /** Returns whether the key still holds the line. */
         private boolean onRead(JsonNode stored) {
             readsFirst = false;
-            List<JsonNode> others = siblingsOf(stored);
-            boolean isHeld = missing(target, values, others).isEmpty()
+            List<JsonNode> others = StoredValues.siblingsOf(stored);
+            boolean isHeld = StoredValues.missing(target == Target.DOCUMENT, values, others)
+                            .isEmpty()
                     && (target == Target.SIBLINGS || others.isEmpty())
                     && !needsRenewal(stored);
             importedEarlier.addAndGet(isHeld ? 1 : 0);
@@ -285,17 +271,6 @@ final class ImportWrites {
 
     Line prepare(ImportPlan.Entry entry) {
         return new Line(entry);
-    }
-
-    private static List<JsonNode> siblingsOf(JsonNode stored) {
-        return new ArrayList<>(Json.list(stored.path("siblings"), sibling -> sibling));
-    }
-
-    private static Stream<Instant> timesOf(JsonNode stored, String field) {
-        return stored.path("siblings")
-                .valueStream()
-                .filter(sibling -> sibling.hasNonNull(field))
-                .map(sibling -> Instant.parse(sibling.path(field).asText()));
     }
 
     /**
@@ -384,8 +359,10 @@ final class ImportWrites {
     }
 
     private boolean hasOnlySomeSiblings(Line line) {
-        List<JsonNode> stored = siblingsOf(read(line.entry.content().name()));
-        int missingCount = missing(line.target, line.values, stored).size();
+        List<JsonNode> stored =
+                StoredValues.siblingsOf(read(line.entry.content().name()));
+        int missingCount = StoredValues.missing(line.target == Target.DOCUMENT, line.values, stored)
+                .size();
         return missingCount > 0 && missingCount < line.values.size();
     }
 
@@ -432,8 +409,8 @@ final class ImportWrites {
     /** Writes the values that an existing key does not have yet. */
     private void writeMissing(Line line, JsonNode stored) {
         KeyName name = line.entry.content().name();
-        List<JsonNode> others = siblingsOf(stored);
-        List<ValueWithId> missing = missing(line.target, line.values, others);
+        List<JsonNode> others = StoredValues.siblingsOf(stored);
+        List<ValueWithId> missing = StoredValues.missing(line.target == Target.DOCUMENT, line.values, others);
         int heldCount = line.values.size() - missing.size();
         if (line.target == Target.SIBLINGS) {
             if (settings.replace()
@@ -487,36 +464,6 @@ final class ImportWrites {
         requireStored(response);
     }
 
-    /** Returns the desired values that are not stored, and removes the matches from {@code existing}. */
-    private static List<ValueWithId> missing(Target target, List<ValueWithId> desired, List<JsonNode> existing) {
-        List<ValueWithId> unmatched =
-                subtractStored(existing, desired, (value, sibling) -> value.matches(sibling, false));
-        // Equivalent JSON also matches, because merge buckets reformat it, as did the imports of earlier releases.
-        return subtractStored(
-                existing,
-                unmatched,
-                target == Target.DOCUMENT
-                        ? ImportValue::isSameDocument
-                        : (value, sibling) -> value.matches(sibling, true));
-    }
-
-    private static List<ValueWithId> subtractStored(
-            List<JsonNode> existing, List<ValueWithId> desired, BiPredicate<ImportValue, JsonNode> matches) {
-        List<ValueWithId> missing = new ArrayList<>();
-        for (ValueWithId candidate : desired) {
-            JsonNode match = existing.stream()
-                    .filter(sibling -> matches.test(candidate.value(), sibling))
-                    .findFirst()
-                    .orElse(null);
-            if (match == null) {
-                missing.add(candidate);
-            } else {
-                existing.remove(match);
-            }
-        }
-        return missing;
-    }
-
     /** Writes the values sequentially, so that an overloaded node receives fewer requests. */
     private void writeSiblings(KeyName name, List<ValueWithId> values, Map<String, String> conditions) {
         values.forEach(value -> requireStored(put(name, value, conditions)));
@@ -535,42 +482,8 @@ final class ImportWrites {
         return put(name, value, conditions, false);
     }
 
-    private CliResponse send(
-            KeyName name, ValueWithId valueWithId, Map<String, String> conditions, boolean oversize, boolean isRepeat) {
-        ImportValue value = valueWithId.value();
-        Map<String, String> headers = new LinkedHashMap<>(conditions);
-        if (value.contentType() != null) {
-            headers.put("Content-Type", value.contentType());
-        }
-        value.metadata().forEach((field, text) -> headers.put("Gramme-Meta-" + field, text));
-
-        QueryStringBuilder query = new QueryStringBuilder()
-                .add("w", name.strong() ? null : settings.w())
-                .add("ttl", value.remainingTtl())
-                .add("oversize", oversize ? "true" : null)
-                .add("timeout", requests.timeoutParameter());
-        return requests.write(
-                name,
-                valueWithId.id(),
-                new CliRequest("PUT", name.valuePath() + query, headers, value.bytes()),
-                isRepeat);
-    }
-
     private CliResponse put(KeyName name, ValueWithId valueWithId, Map<String, String> conditions, boolean isRepeat) {
-        CliResponse response;
-        try {
-            response = send(name, valueWithId, conditions, false, isRepeat);
-        } catch (RejectedRecord rejection) {
-            if (!valueWithId.isMerged() || rejection.overflowsIndex) {
-                throw rejection;
-            }
-            try {
-                response = send(name, valueWithId, conditions, true, isRepeat);
-            } catch (CommandFailure failure) {
-                // Older clusters refuse an oversize put, so the first rejection names the cause.
-                throw failure.isTransient() ? failure : rejection;
-            }
-        }
+        CliResponse response = valueWithId.put(requests, name, settings.w(), conditions, isRepeat);
         written.addAndGet(response.status() < ImportRequests.HTTP_MULTIPLE_CHOICES ? 1 : 0);
         return response;
     }
