@@ -152,6 +152,34 @@ record InstalledNode(
         return host.isEmpty() || host.equals("localhost") ? "127.0.0.1" : host;
     }
 
+    /** Refuses a copied or renamed directory whose file still names the data of the node at its original place. */
+    void requireOwnData() throws IOException {
+        Path directory = managedDirectory.directory();
+        Path data = dataDirectory();
+        Path parent = data.getParent();
+        boolean hasUnusedData = Files.isDirectory(directory.resolve("data"))
+                && parent != null
+                && Files.isDirectory(parent)
+                && !Files.isSameFile(parent, directory);
+        if (hasUnusedData
+                && load(parent)
+                        .filter(other -> other.dataDirectory().equals(data))
+                        .isPresent()) {
+            throw new CommandFailure(
+                    ExitCodes.CONFLICT,
+                    managedDirectory.configFile() + " names the data of another node, " + data + ", instead of "
+                            + directory.resolve("data"),
+                    "correct the paths in that file, or rename " + parent + " and move this directory there");
+        }
+    }
+
+    private Path dataDirectory() {
+        return managedDirectory
+                .directory()
+                .resolve(settings.path("node").path("dataDir").asText("data"))
+                .normalize();
+    }
+
     /** The node's certificate file. */
     Path certificate() {
         String file = setting("tls", "cert");

@@ -67,7 +67,8 @@ final class InstalledNodeStarter {
         }
     }
 
-    InstalledNodeStarter(CliContext cli, InstalledNode node) {
+    InstalledNodeStarter(CliContext cli, InstalledNode node) throws IOException {
+        node.requireOwnData();
         this.cli = cli;
         this.node = node;
         this.http = new NodeHttp(Duration.ofSeconds(2), node.credentials());

@@ -1,6 +1,7 @@
 package io.gramme.cli.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gramme.cli.api.Credentials;
@@ -45,6 +46,38 @@ class InstalledNodeTest {
         Path key = Files.createFile(dir.resolve("node.key"));
         assertThat(InstalledNode.load(dir).orElseThrow().credentials())
                 .isEqualTo(new Credentials(null, null, certificate, key));
+    }
+
+    @Test
+    void aCopyOfANodesDirectoryDoesNotStartOnTheDataOfTheOriginal() throws IOException {
+        Path original = dir.resolve("node");
+        createNode(original, original);
+        InstalledNode copy = createNode(dir.resolve("copy"), original);
+        assertThatThrownBy(() -> new InstalledNodeStarter(null, copy))
+                .hasMessageContainingAll(
+                        original.resolve("data").toString(),
+                        dir.resolve("copy/data").toString());
+    }
+
+    @Test
+    void startsOnItsOwnDataThroughALinkOrOnAnotherDisk() throws IOException {
+        Path node = dir.resolve("node");
+        Path disk = dir.resolve("disk");
+        assertThatCode(() -> {
+                    createNode(node, node).requireOwnData();
+                    Path link = Files.createSymbolicLink(dir.resolve("link"), node);
+                    InstalledNode.load(link).orElseThrow().requireOwnData();
+                    // The operator has copied the whole directory to a larger disk, and changed the original's file.
+                    createNode(disk, node);
+                    createNode(node, disk).requireOwnData();
+                })
+                .doesNotThrowAnyException();
+    }
+
+    private static InstalledNode createNode(Path directory, Path parentOfData) throws IOException {
+        Files.createDirectories(directory.resolve("data"));
+        Files.writeString(directory.resolve("gramme.yaml"), "node: {dataDir: '" + parentOfData.resolve("data") + "'}");
+        return InstalledNode.load(directory).orElseThrow();
     }
 
     @Test
