@@ -159,7 +159,7 @@ public final class Main {
         }
     }
 
-    private static int config(List<String> arguments, PrintStream out) {
+    static int config(List<String> arguments, PrintStream out) {
         List<String> remaining = new ArrayList<>(arguments);
         String subcommand = remaining.isEmpty() ? "" : remaining.remove(0);
         boolean showOrigin = remaining.remove(SHOW_ORIGIN);
@@ -192,6 +192,11 @@ public final class Main {
                 subcommand.equals("print")
                         ? ConfigPrinter.print(loaded.settings(), showOrigin)
                         : "the configuration is valid\n");
+        if (subcommand.equals("print") && out.checkError()) {
+            System.err.println("gramme: the configuration could not be written completely: the output disk is full,"
+                    + " or the reading program has exited");
+            return FAILED;
+        }
         return OK;
     }
 

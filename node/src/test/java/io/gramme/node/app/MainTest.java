@@ -6,6 +6,8 @@ import io.gramme.node.base.config.ConfigResult;
 import io.gramme.node.base.config.ConfigResult.Loaded;
 import io.gramme.node.base.config.ConfigResult.Rejected;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -55,6 +57,17 @@ class MainTest {
                 .isInstanceOfSatisfying(
                         Rejected.class,
                         rejected -> assertThat(rejected.errors().toString()).contains("an escape sequence"));
+    }
+
+    @Test
+    void printingTheConfigurationFailsIfTheOutputCannotBeWritten() throws IOException {
+        Path file = Files.writeString(directory.resolve("gramme.yaml"), SETTINGS);
+        List<String> arguments = List.of("print", "-c", file.toString());
+        PrintStream out = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+
+        assertThat(Main.config(arguments, out)).isZero();
+        out.close();
+        assertThat(Main.config(arguments, out)).isEqualTo(1);
     }
 
     @Test

@@ -28,6 +28,15 @@ class FilesContractTest {
             return new NioFiles(directory.resolve("data"));
         }
 
+        @Test
+        void aLockThatIsHeldIsReportedWithItsWholePathAndARemedy() throws Exception {
+            Files files = newFiles();
+            AutoCloseable lock = files.lock("LOCK");
+            assertThatThrownBy(() -> files.lock("LOCK"))
+                    .hasMessageContainingAll(directory.resolve("data/LOCK").toString(), "stop the node");
+            lock.close();
+        }
+
         /** A symlink loop represents any cause of a failed lookup, such as a forbidden directory or a failing disk. */
         private void makeInaccessible(String name) throws IOException {
             java.nio.file.Files.createSymbolicLink(directory.resolve("data").resolve(name), Path.of(name));

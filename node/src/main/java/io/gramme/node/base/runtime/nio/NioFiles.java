@@ -203,7 +203,8 @@ public final class NioFiles implements Files {
         }
         if (lock == null) {
             channel.close();
-            throw new IOException(path + ": locked by another process");
+            throw new IOException(resolve(path).toAbsolutePath().normalize() + " is locked by another process:"
+                    + " stop the node that uses this directory, or choose another node.dataDir");
         }
         return channel;
     }
