@@ -184,7 +184,8 @@
   steps:
     - {fault: respond, to: ^PUT, node: <i>, times: 3, always: true, optional: true, status: 403, problem: {type: forbidden}}
     - {call: get, key: k, times: 10}
-    - {fault: respond, to: ^PUT, node: 3, status: 503, problem: *draining}
+    # A client may retry its proxy twice before it turns to the members.
+    - &three-errors {fault: respond, to: ^PUT, node: 3, times: 3, status: 503, problem: *draining}
     - {call: put, key: k<i>, value: v, times: 5}
 
 - name: members-refuse-the-credentials
@@ -193,7 +194,7 @@
   steps:
     - {fault: respond, to: '^(?!OPTIONS)', node: <i>, times: 3, always: true, ring: true, optional: true, status: 401, problem: {type: unauthorized}}
     - {call: get, key: k, times: 10}
-    - {fault: respond, to: ^PUT, node: 3, status: 503, problem: *draining}
+    - *three-errors
     - {call: put, key: k<i>, value: v, times: 5}
     - {requests: /v1/kv/, each: {node: 3}}
 
