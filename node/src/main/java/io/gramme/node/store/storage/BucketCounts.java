@@ -63,6 +63,11 @@ public final class BucketCounts {
         return termSizes;
     }
 
+    /** Whether the removal of a bucket's records writes more bytes of markers than it frees in the log. */
+    public boolean hasLargerIndexesThanRecords(ByteBuffer bucket) {
+        return termSizes.of(bucket) > of(bucket).bytes();
+    }
+
     private Cell cellOf(byte[] indexKey) {
         int from = IndexKey.bucketOffset(indexKey);
         int length = indexKey[from - 1] & 0xff;

@@ -239,6 +239,37 @@ class RemovalMatrixTest {
     }
 
     @Test
+    void expiryLeavesTheSpaceOfDeletesIfItsMarkersCannotBeMerged() {
+        SmallVolume volume = new SmallVolume(Kind.ONE_COLLECTION, true, false);
+        volume.fill(0.45, 26 << 20, true);
+        volume.disk().setOtherUsageBytes(0);
+        volume.disk().setOtherUsageBytes(SmallVolume.CAPACITY_BYTES * 85 / 100 - volume.usedBytes());
+        long bucketBytes = volume.bucketBytes();
+
+        IntStream.range(0, 180).forEach(second -> volume.run(Duration.ofSeconds(1)));
+
+        assertThat(volume.usedBytes()).isLessThan(SmallVolume.CAPACITY_BYTES * 95 / 100);
+        volume.client().expect(200, "DELETE /v1/indexes/big/tags");
+        volume.awaitBucketBytes(bucketBytes - (16 << 20));
+    }
+
+    @Test
+    void expiryNeedsNoRoomForAMergeIfTheValuesAreLargerThanTheirIndex() {
+        SmallVolume volume = new SmallVolume(Kind.ONE_COLLECTION, true, false);
+        volume.fill(0.2, 10 << 20, false);
+        String value = "v".repeat(100_000);
+        for (int item = 0; item < 200; item++) {
+            volume.client().expect(204, "PUT /v1/items/big/c/k" + item + "?ttl=20s " + value);
+            volume.run(Duration.ofMillis(20));
+        }
+        volume.disk().setOtherUsageBytes(0);
+        volume.disk().setOtherUsageBytes(SmallVolume.CAPACITY_BYTES * 92 / 100 - volume.usedBytes());
+
+        volume.awaitBucketBytes(volume.bucketBytes() - (10 << 20));
+        volume.awaitPutAccepted();
+    }
+
+    @Test
     void expiredDocumentsLeaveAFullDiskBeforeTheUsualPurge() {
         SmallVolume volume = new SmallVolume(Kind.DOCUMENTS, false, false, "24h");
         volume.fill(1, BUCKET_BYTES, true);

@@ -89,6 +89,10 @@ final class SmallVolume {
                     text -> text.contains("\"ready\""));
         }
         IntStream.range(0, OTHER_KEYS).forEach(key -> client().expect(204, "PUT /v1/kv/other/k" + key + " value"));
+        // A stop saves each group's trees. On a volume of this size, their first copies would take a quarter of the
+        // reserve.
+        regions.nodes.stop(0);
+        regions.http.startNodes(0);
     }
 
     SimHttpClient client() {

@@ -78,6 +78,11 @@ final class GroupTrees {
         return buckets.termSizes();
     }
 
+    /** See {@link BucketCounts#hasLargerIndexesThanRecords}. */
+    boolean hasLargerIndexesThanRecords(byte[] bucket) {
+        return buckets.hasLargerIndexesThanRecords(ByteBuffer.wrap(bucket));
+    }
+
     @Nullable
     PartitionTree tree(int partition) {
         return arena.find(partition);

@@ -346,7 +346,7 @@ final class ShardStorage implements Storage, MerkleTrees {
     @Override
     public ReserveOutcome reserveForCleanup(KeySpace space, Key key, int payloadBytes) {
         prefetcher.checkMayWrite();
-        boolean waits = space == KeySpace.LIVE && !closed && group(key).terms().covers(key) && awaitsMerge(group(key));
+        boolean waits = space == KeySpace.LIVE && !closed && group(key).terms().covers(key) && awaitsMerge(key);
         WriteKind kind = isKeptBySnapshot(space, key) ? WriteKind.REPAIR : WriteKind.RECLAIM;
         return waits ? reservations.waitForCompaction() : reserve(kind, payloadBytes);
     }
@@ -364,9 +364,12 @@ final class ShardStorage implements Storage, MerkleTrees {
         return terms != null && terms.isBehindWithMarkers(group, isBackground);
     }
 
-    /** Without room for a merge, background work does not wait for one, because that work may free the room. */
-    private boolean awaitsMerge(GroupStore group) {
-        return log.diskSpace().hasRoomToCopy(group.index().runBytes()) && isBehindWithMarkers(group, true);
+    /** Without room for a merge, background work goes on only if it frees more than its markers take. */
+    private boolean awaitsMerge(Key key) {
+        GroupStore group = group(key);
+        return log.diskSpace().hasRoomToCopy(group.index().runBytes())
+                ? isBehindWithMarkers(group, true)
+                : group.trees().hasLargerIndexesThanRecords(key.bucket());
     }
 
     @Override
@@ -470,7 +473,7 @@ final class ShardStorage implements Storage, MerkleTrees {
 
     @Override
     public Discard discard(KeySpace space, Key key) {
-        return awaitsMerge(group(key))
+        return awaitsMerge(key)
                 ? Discard.LATER
                 : group(key).discard(IndexKey.of(partitions, space, key), key, log.committedEnd());
     }
