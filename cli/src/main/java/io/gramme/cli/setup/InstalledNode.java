@@ -157,11 +157,10 @@ record InstalledNode(
         Path directory = managedDirectory.directory();
         Path data = dataDirectory();
         Path parent = data.getParent();
-        boolean hasUnusedData = Files.isDirectory(directory.resolve("data"))
-                && parent != null
-                && Files.isDirectory(parent)
-                && !Files.isSameFile(parent, directory);
-        if (hasUnusedData
+        if (parent == null || !Files.isDirectory(parent) || !Files.isDirectory(directory.resolve("data"))) {
+            return;
+        }
+        if (!Files.isSameFile(parent, directory)
                 && load(parent)
                         .filter(other -> other.dataDirectory().equals(data))
                         .isPresent()) {
