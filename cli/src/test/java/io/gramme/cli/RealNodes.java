@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 /**
@@ -26,6 +27,12 @@ final class RealNodes implements AutoCloseable {
 
     private static final int BLOCK_COUNT = 6;
     private static final int PORTS_PER_BLOCK = 1000;
+
+    /**
+     * Tests take the blocks in turn. The JVM keeps idle connections for five seconds, and would send a test's first write
+     * over one to the previous test's node.
+     */
+    private static final AtomicInteger NEXT_BLOCK = new AtomicInteger();
 
     private static final Pattern DEFAULT_ADDRESS = Pattern.compile("127\\.0\\.0\\.1:7([0-9])7([0-2])");
 
@@ -60,7 +67,7 @@ final class RealNodes implements AutoCloseable {
             return new LocalPorts.Block(Integer.getInteger("gramme.cli.basePort"), null);
         }
         for (int i = 0; i < BLOCK_COUNT; i++) {
-            int base = FIRST_PORT + i * PORTS_PER_BLOCK + 70;
+            int base = FIRST_PORT + NEXT_BLOCK.getAndIncrement() % BLOCK_COUNT * PORTS_PER_BLOCK + 70;
             try {
                 var block = new LocalPorts.Block(base, new DatagramSocket(base, InetAddress.getLoopbackAddress()));
                 if (LocalPorts.firstUsedPort(base, MAX_NODES) == 0) {
