@@ -192,7 +192,7 @@ final class KeyReads {
                 onRead(entry, earlierClaims, read);
             } else {
                 ports.background().onBlocked(Task.FEED, BUDGET_MILLIS);
-                ports.retry(entry.failures++, () -> {
+                ports.retryRead(entry.failures++, () -> {
                     queue.add(entry);
                     proceed();
                 });
