@@ -17,14 +17,12 @@ import io.gramme.node.store.storage.Prefetcher;
 import io.gramme.node.store.storage.ShardNameIndex;
 import io.gramme.node.store.storage.ShardTermIndexes;
 import io.gramme.node.store.storage.Storage;
-import io.gramme.node.store.storage.log.SegmentFile;
 import io.gramme.node.store.storage.log.SegmentReader;
 import io.gramme.node.store.storage.log.ShardLog;
 import io.gramme.node.store.tree.PartitionTree;
 import io.gramme.ring.Key;
 import io.gramme.ring.Partitions;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -339,37 +337,22 @@ final class ShardStorage implements Storage, MerkleTrees {
         boolean waits = kind != WriteKind.ORDINARY
                 && !closed
                 && group(key).terms().covers(key)
-                && isBehindWithMarkers(group(key), false);
+                && terms != null
+                && terms.isBehindWithMarkers(group(key), false);
         return waits ? reservations.waitForCompaction() : reservations.reserve(kind, payloadBytes, terms);
     }
 
     @Override
     public ReserveOutcome reserveForCleanup(KeySpace space, Key key, int payloadBytes) {
         prefetcher.checkMayWrite();
-        boolean waits = space == KeySpace.LIVE && !closed && group(key).terms().covers(key) && awaitsMerge(key);
-        WriteKind kind = isKeptBySnapshot(space, key) ? WriteKind.REPAIR : WriteKind.RECLAIM;
-        return waits ? reservations.waitForCompaction() : reserve(kind, payloadBytes);
-    }
-
-    /** The cleanup of such a record frees nothing, so it must leave the space of deletes alone. */
-    private boolean isKeptBySnapshot(KeySpace space, Key key) {
-        Set<String> linked = pressure.linkedSegments;
-        return !linked.isEmpty()
+        boolean waits = space == KeySpace.LIVE
                 && !closed
-                && group(key).lookupToRead(IndexKey.of(partitions, space, key)) instanceof IndexLookup.Hit hit
-                && linked.contains(SegmentFile.path(hit.entry().segment()));
-    }
-
-    private boolean isBehindWithMarkers(GroupStore group, boolean isBackground) {
-        return terms != null && terms.isBehindWithMarkers(group, isBackground);
-    }
-
-    /** Without room for a merge, background work goes on only if it frees more than its markers take. */
-    private boolean awaitsMerge(Key key) {
-        GroupStore group = group(key);
-        return log.diskSpace().hasRoomToCopy(group.index().runBytes())
-                ? isBehindWithMarkers(group, true)
-                : group.trees().hasLargerIndexesThanRecords(key.bucket());
+                && group(key).terms().covers(key)
+                && reservations.awaitsMerge(group(key), key, terms);
+        WriteKind kind = !closed && reservations.isKeptBySnapshot(group(key), IndexKey.of(partitions, space, key))
+                ? WriteKind.REPAIR
+                : WriteKind.RECLAIM;
+        return waits ? reservations.waitForCompaction() : reserve(kind, payloadBytes);
     }
 
     @Override
@@ -473,7 +456,7 @@ final class ShardStorage implements Storage, MerkleTrees {
 
     @Override
     public Discard discard(KeySpace space, Key key) {
-        return awaitsMerge(key)
+        return reservations.awaitsMerge(group(key), key, terms)
                 ? Discard.LATER
                 : group(key).discard(IndexKey.of(partitions, space, key), key, log.committedEnd());
     }

@@ -3,13 +3,17 @@ package io.gramme.node.store.storage.engine;
 import io.gramme.node.base.metrics.StorageMetrics;
 import io.gramme.node.base.runtime.DiskHeadroom;
 import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.store.storage.IndexLookup;
 import io.gramme.node.store.storage.Storage.RefusalReason;
 import io.gramme.node.store.storage.Storage.Refused;
 import io.gramme.node.store.storage.Storage.Reservation;
 import io.gramme.node.store.storage.Storage.ReserveOutcome;
 import io.gramme.node.store.storage.Storage.Reserved;
 import io.gramme.node.store.storage.Storage.WriteKind;
+import io.gramme.node.store.storage.log.SegmentFile;
 import io.gramme.node.store.storage.log.ShardLog;
+import io.gramme.ring.Key;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether a shard's store has room for a write, and reserves it. Confined to the shard's event loop. */
@@ -50,6 +54,21 @@ record WriteReservations(ShardLog log, WriteAllowance allowance, DiskPressure pr
         }
         log.reserve(payloadBytes);
         return new Reserved(new ShardReservation(payloadBytes));
+    }
+
+    /** Without room for a merge, background work goes on only if it frees more than its markers take. */
+    boolean awaitsMerge(GroupStore group, Key key, @Nullable GroupedTermIndexes terms) {
+        return log.diskSpace().hasRoomToCopy(group.index().runBytes())
+                ? terms != null && terms.isBehindWithMarkers(group, true)
+                : group.trees().hasLargerIndexesThanRecords(key.bucket());
+    }
+
+    /** The cleanup of such a record frees nothing, so it must leave the space of deletes alone. */
+    boolean isKeptBySnapshot(GroupStore group, byte[] indexKey) {
+        Set<String> linked = pressure.linkedSegments;
+        return !linked.isEmpty()
+                && group.lookupToRead(indexKey) instanceof IndexLookup.Hit hit
+                && linked.contains(SegmentFile.path(hit.entry().segment()));
     }
 
     ReserveOutcome waitForCompaction() {
