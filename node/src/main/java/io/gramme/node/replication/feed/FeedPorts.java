@@ -33,10 +33,4 @@ record FeedPorts(
     void retry(int failures, Runnable task) {
         shard.timers().schedule(RETRY_BACKOFF.delay(failures), task);
     }
-
-    /** Adds jitter, because reads of large values that refuse each other memory would otherwise collide for ever. */
-    void retryRead(int failures, Runnable task) {
-        long delayMillis = RETRY_BACKOFF.delay(failures);
-        shard.timers().schedule(delayMillis + shard.randomness().nextInt((int) delayMillis / 2), task);
-    }
 }

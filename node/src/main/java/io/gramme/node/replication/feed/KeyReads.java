@@ -192,7 +192,7 @@ final class KeyReads {
                 onRead(entry, earlierClaims, read);
             } else {
                 ports.background().onBlocked(Task.FEED, BUDGET_MILLIS);
-                ports.retryRead(entry.failures++, () -> {
+                ports.retry(entry.failures++, () -> {
                     queue.add(entry);
                     proceed();
                 });

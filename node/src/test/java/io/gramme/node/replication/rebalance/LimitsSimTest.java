@@ -21,6 +21,7 @@ import io.gramme.node.cluster.membership.WriteBlock;
 import io.gramme.node.cluster.topology.PlanEdit;
 import io.gramme.node.cluster.topology.PlanResult;
 import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
@@ -207,6 +208,25 @@ class LimitsSimTest {
             cluster.run(Duration.ofSeconds(40));
         }
         assertThat(follower.valuesByKey).containsOnlyKeys("later");
+    }
+
+    /** If both failed, a feed would repeat them together for ever. */
+    @Test
+    void oneOfTwoReadsSucceedsIfBothRunOutOfMemoryHalfway() throws Exception {
+        cluster.net.limitRecords(MAX_RECORD_BYTES);
+        cluster.net.limitHeap(25 * MAX_RECORD_BYTES);
+        startThree(Long.MAX_VALUE);
+        List<Key> keys = writeSiblings(MAX_RECORD_BYTES * 4 / 10).subList(0, 2);
+        Node nonOwner = startFourth(Long.MAX_VALUE).node;
+        List<ReadResult> results = new ArrayList<>();
+
+        for (Key key : keys) {
+            ReadRequest request = new ReadRequest(key, 3, null, Deadline.after(2_000), false, null, key.toString());
+            nonOwner.control().execute(() -> nonOwner.coordinator(0).execute(request, results::add));
+        }
+        cluster.runUntil("both reads have a result", () -> results.size() == keys.size());
+
+        assertThat(results).filteredOn(ReadResult.Found.class::isInstance).hasSize(1);
     }
 
     @Test

@@ -129,8 +129,10 @@ public final class ReadOperation implements RequestTimer.Timed {
     /** Returns {@code false} after failing the read, if there is no room for the record. */
     private boolean tryKeep(KeyRecord record) {
         if (state != State.ABANDONED && !memory.tryAdd(record, core.hasResponded() || isRepairing())) {
-            state = State.ABANDONED;
-            onRead.accept(new QuorumRead.Failed(RequestFailure.readMemoryFull(shard.ports.memory())));
+            Consumer<QuorumRead> onFailure = onRead;
+            // A read that competes with this one would otherwise be refused too.
+            abandon();
+            onFailure.accept(new QuorumRead.Failed(RequestFailure.readMemoryFull(shard.ports.memory())));
         }
         return state != State.ABANDONED;
     }
@@ -333,7 +335,8 @@ public final class ReadOperation implements RequestTimer.Timed {
     @Override
     public boolean onTick(long nowNanos) {
         if (core.hasResponded() && !isRepairing() && memory.isUnderPressure()) {
-            skipRepair();
+            // One slow owner would otherwise fill the memory for reads.
+            abandon();
         }
         boolean continues = checkDeadlines(nowNanos) && nowNanos - deadlineNanos < RequestTimer.MAX_OVERTIME_NANOS;
         if (!continues && lateReplies != null) {
@@ -347,10 +350,10 @@ public final class ReadOperation implements RequestTimer.Timed {
     }
 
     /**
-     * Stops waiting for late replicas, because one slow owner would otherwise fill the memory for reads. Their pending
-     * requests keep this operation reachable, so it drops everything that refers to values.
+     * Stops waiting for replicas, and frees the memory. Their pending requests keep this operation reachable, so it
+     * drops everything that refers to values.
      */
-    private void skipRepair() {
+    private void abandon() {
         state = State.ABANDONED;
         core = new ReadCore(query.level(), route.preferences(), ReadCore.Options.PLAIN, record -> 0);
         localRecord = null;
@@ -358,6 +361,7 @@ public final class ReadOperation implements RequestTimer.Timed {
             repair.forgetRecord();
         }
         onRead = result -> {};
+        memory.release();
     }
 
     private boolean checkDeadlines(long nowNanos) {
