@@ -63,9 +63,13 @@ public final class BucketCounts {
         return termSizes;
     }
 
-    /** Whether the removal of a bucket's records writes more bytes of markers than it frees in the log. */
-    public boolean hasLargerIndexesThanRecords(ByteBuffer bucket) {
-        return termSizes.of(bucket) > of(bucket).bytes();
+    /**
+     * Whether the removal of a bucket's records writes more bytes of markers than it frees in the log.
+     *
+     * @param diskShare the bytes on disk for each logical byte of the records
+     */
+    public boolean hasLargerIndexesThanRecords(ByteBuffer bucket, double diskShare) {
+        return termSizes.of(bucket) > of(bucket).bytes() * diskShare;
     }
 
     private Cell cellOf(byte[] indexKey) {

@@ -254,6 +254,42 @@ class RemovalMatrixTest {
     }
 
     @Test
+    void expiryWaitsForAMergeIfTheValuesAreLargerThanTheirIndexOnlyUntilTheyArePacked() {
+        SmallVolume volume = new SmallVolume(Kind.ONE_COLLECTION, true, true);
+        volume.padValues(20_000);
+        volume.fill(1, 50 << 20, true);
+        volume.disk().setOtherUsageBytes(0);
+        volume.disk().setOtherUsageBytes(SmallVolume.CAPACITY_BYTES * 85 / 100 - volume.usedBytes());
+
+        IntStream.range(0, 120).forEach(second -> volume.run(Duration.ofSeconds(1)));
+
+        volume.client().expect(204, "PUT /v1/kv/other/new value");
+    }
+
+    @Test
+    void expiryLeavesTheSpaceOfDeletesIfAnotherBucketHidesHowWellItsValuesPack() {
+        SmallVolume volume = new SmallVolume(Kind.ONE_COLLECTION, true, true);
+        volume.padValues(60_000);
+        volume.fill(1, 30 << 20, true);
+        volume.disk().setOtherUsageBytes(0);
+        volume.awaitPutAccepted();
+        for (int key = 0; key < 280; key++) {
+            volume.client().expect(204, "PUT /v1/kv/random/k" + key + " " + volume.text(100_000));
+            volume.run(Duration.ofMillis(20));
+        }
+        // The node reacts to the first round by packing its log.
+        for (int round = 0; round < 2; round++) {
+            volume.disk().setOtherUsageBytes(0);
+            volume.disk().setOtherUsageBytes(SmallVolume.CAPACITY_BYTES * 88 / 100 - volume.usedBytes());
+            volume.run(Duration.ofSeconds(10));
+        }
+
+        IntStream.range(0, 120).forEach(second -> volume.run(Duration.ofSeconds(1)));
+
+        volume.client().expect(204, "DELETE /v1/kv/random/k0?force");
+    }
+
+    @Test
     void expiryNeedsNoRoomForAMergeIfTheValuesAreLargerThanTheirIndex() {
         SmallVolume volume = new SmallVolume(Kind.ONE_COLLECTION, true, false);
         volume.fill(0.2, 10 << 20, false);

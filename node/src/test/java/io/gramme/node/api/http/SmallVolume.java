@@ -56,6 +56,7 @@ final class SmallVolume {
     private final boolean indexed;
     private final Random random = new Random(1);
     private final Deque<String> paths = new ArrayDeque<>();
+    private String padding = "";
     private long usedWhenEmpty;
     private long peakBytes;
     private int deletedOtherKeys;
@@ -93,6 +94,11 @@ final class SmallVolume {
         // reserve.
         regions.nodes.stop(0);
         regions.http.startNodes(0);
+    }
+
+    /** Lengthens the values of {@link #fill} by bytes that packing removes almost entirely. */
+    void padValues(int bytes) {
+        padding = " ".repeat(bytes);
     }
 
     SimHttpClient client() {
@@ -153,7 +159,7 @@ final class SmallVolume {
         paths.add(path);
         String tags = IntStream.range(0, TERMS_PER_KEY).boxed().toList().toString();
         String value = "{\"tags\":" + tags + ",\"text\":\""
-                + text(indexed ? 400 : 6_000).repeat(2) + "\"}";
+                + text(indexed ? 400 : 6_000).repeat(2) + padding + "\"}";
         Map<String, String> headers =
                 Map.of("Content-Type", kind == Kind.DOCUMENTS ? DocumentClient.MERGE_PATCH_TYPE : "application/json");
         String target = path + (expires ? "?ttl=" + TTL.toSeconds() + "s" : "");
@@ -162,7 +168,7 @@ final class SmallVolume {
                 .begin(kind == Kind.DOCUMENTS ? "PATCH" : "PUT", target, headers, value.getBytes(UTF_8));
     }
 
-    private String text(int length) {
+    String text(int length) {
         byte[] bytes = new byte[length / 4 * 3];
         random.nextBytes(bytes);
         return Base64.getUrlEncoder().encodeToString(bytes);

@@ -79,8 +79,8 @@ final class GroupTrees {
     }
 
     /** See {@link BucketCounts#hasLargerIndexesThanRecords}. */
-    boolean hasLargerIndexesThanRecords(byte[] bucket) {
-        return buckets.hasLargerIndexesThanRecords(ByteBuffer.wrap(bucket));
+    boolean hasLargerIndexesThanRecords(byte[] bucket, double diskShare) {
+        return buckets.hasLargerIndexesThanRecords(ByteBuffer.wrap(bucket), diskShare);
     }
 
     @Nullable

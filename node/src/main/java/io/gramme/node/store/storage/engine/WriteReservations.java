@@ -10,6 +10,7 @@ import io.gramme.node.store.storage.Storage.Reservation;
 import io.gramme.node.store.storage.Storage.ReserveOutcome;
 import io.gramme.node.store.storage.Storage.Reserved;
 import io.gramme.node.store.storage.Storage.WriteKind;
+import io.gramme.node.store.storage.log.DiskSpaceState;
 import io.gramme.node.store.storage.log.SegmentFile;
 import io.gramme.node.store.storage.log.ShardLog;
 import io.gramme.ring.Key;
@@ -58,9 +59,12 @@ record WriteReservations(ShardLog log, WriteAllowance allowance, DiskPressure pr
 
     /** Without room for a merge, background work goes on only if it frees more than its markers take. */
     boolean awaitsMerge(GroupStore group, Key key, @Nullable GroupedTermIndexes terms) {
-        return log.diskSpace().hasRoomToCopy(group.index().runBytes())
+        DiskSpaceState disk = log.diskSpace();
+        // The share is an average over all buckets, so the space of deletes must not depend on it.
+        double freedShare = disk.needsReserve() ? 0 : pressure.diskShare;
+        return disk.hasRoomToCopy(group.index().runBytes())
                 ? terms != null && terms.isBehindWithMarkers(group, true)
-                : group.trees().hasLargerIndexesThanRecords(key.bucket());
+                : group.trees().hasLargerIndexesThanRecords(key.bucket(), freedShare);
     }
 
     /** The cleanup of such a record frees nothing, so it must leave the space of deletes alone. */

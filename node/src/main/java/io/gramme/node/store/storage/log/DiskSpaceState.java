@@ -77,6 +77,11 @@ public record DiskSpaceState(
         return space.totalBytes() == 0 || bytes <= space.bytesForNewFiles() - compactionFloorBytes(reserveBytes) / 2;
     }
 
+    /** Whether the reserve is in use, or will be once the indexes are flushed. */
+    public boolean needsReserve() {
+        return space.freeBytes() - claims.unflushedBytes() < reserveBytes;
+    }
+
     /** The space that deletes can use without taking the room for the largest merge. It can be negative. */
     public long slackBytes() {
         return space.totalBytes() == 0
