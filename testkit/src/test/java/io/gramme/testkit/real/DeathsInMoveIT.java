@@ -6,17 +6,20 @@ import io.gramme.testkit.Await;
 import io.gramme.testkit.RealCluster;
 import io.gramme.testkit.RealNode;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Kills nodes during rebalancing and checks that the plan can be cancelled and does not block later plans. Part of
- * {@code ./chaos/run real}, because it waits for real transfers and takes half a minute.
+ * {@code ./chaos/run real}, because it waits for real transfers and takes more than a minute.
  */
 @EnabledIfSystemProperty(named = "gramme.strict", matches = "true")
 class DeathsInMoveIT {
@@ -67,6 +70,7 @@ class DeathsInMoveIT {
             target.start();
             replacement.start();
             KvClient kv = new KvClient(cluster, "deaths-in-move");
+            Map<String, String> written = writeLargeValues(kv);
             InsertLoad load = new InsertLoad(kv, "w", 4, MAX_ATTEMPTS);
             long startNanos = System.nanoTime();
             try (load) {
@@ -83,7 +87,7 @@ class DeathsInMoveIT {
                 load.awaitMoreWrites(300);
             }
             operator.awaitSettled(first, List.of(first, source, cluster.node(3), replacement), TIMEOUT);
-            Map<String, String> written = load.acknowledged();
+            written.putAll(load.acknowledged());
             System.out.printf(
                     "failures during a move: %d writes, %d failed attempts, finished after %.1f s%n",
                     written.size(), load.failures().size(), (System.nanoTime() - startNanos) / 1e9);
@@ -99,6 +103,20 @@ class DeathsInMoveIT {
                         .as("a write to all owners through %s", node.name())
                         .isEqualTo(204);
             }
+        }
+
+        /** With less data, all throttled transfers could end within the first batch of switches. */
+        private Map<String, String> writeLargeValues(KvClient kv) {
+            Map<String, String> values = new HashMap<>();
+            Random random = new Random(1);
+            byte[] bytes = new byte[15_000];
+            for (int number = 0; number < 400; number++) {
+                random.nextBytes(bytes);
+                values.put("large-" + number, Base64.getEncoder().encodeToString(bytes));
+            }
+            values.forEach((key, value) ->
+                    assertThat(kv.put(first, key, value, "w=3", null).status()).isEqualTo(204));
+            return values;
         }
 
         /** Describes the attempts of the requests that failed permanently. */
