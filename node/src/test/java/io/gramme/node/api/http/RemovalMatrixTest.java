@@ -143,8 +143,7 @@ class RemovalMatrixTest {
         volume.client().expect(200, "DELETE /v1/indexes/big/tags");
 
         for (int round = 0; round < 200; round++) {
-            volume.disk().setOtherUsageBytes(0);
-            volume.disk().setOtherUsageBytes(SmallVolume.CAPACITY_BYTES * 91 / 100 - volume.usedBytes());
+            volume.letOtherFilesFillTo(0.91);
             volume.run(Duration.ofSeconds(10));
         }
 
@@ -214,8 +213,7 @@ class RemovalMatrixTest {
             volume.client().expect(204, "PUT /v1/kv/cache/k" + key + "?ttl=20s " + value);
             volume.run(Duration.ofMillis(20));
         }
-        volume.disk().setOtherUsageBytes(0);
-        volume.disk().setOtherUsageBytes(SmallVolume.CAPACITY_BYTES * 955 / 1000 - volume.usedBytes());
+        volume.letOtherFilesFillTo(0.955);
 
         volume.awaitBucketBytes(volume.bucketBytes() - (10 << 20));
         volume.awaitPutAccepted();
@@ -226,8 +224,7 @@ class RemovalMatrixTest {
     void aDiskWithoutRoomToMergeACollectionAcceptsPutsAndDeletesUntilItIsFull() {
         SmallVolume volume = new SmallVolume(Kind.ONE_COLLECTION, true, false);
         volume.fill(0.45, 26 << 20, false);
-        volume.disk().setOtherUsageBytes(0);
-        volume.disk().setOtherUsageBytes(SmallVolume.CAPACITY_BYTES * 3 / 4 - volume.usedBytes());
+        volume.letOtherFilesFillTo(0.75);
         volume.run(Duration.ofSeconds(15));
 
         volume.client().expect(204, "PUT /v1/kv/other/new value");
@@ -242,8 +239,7 @@ class RemovalMatrixTest {
     void expiryLeavesTheSpaceOfDeletesIfItsMarkersCannotBeMerged() {
         SmallVolume volume = new SmallVolume(Kind.ONE_COLLECTION, true, false);
         volume.fill(0.45, 26 << 20, true);
-        volume.disk().setOtherUsageBytes(0);
-        volume.disk().setOtherUsageBytes(SmallVolume.CAPACITY_BYTES * 85 / 100 - volume.usedBytes());
+        volume.letOtherFilesFillTo(0.85);
         long bucketBytes = volume.bucketBytes();
 
         IntStream.range(0, 180).forEach(second -> volume.run(Duration.ofSeconds(1)));
@@ -258,8 +254,7 @@ class RemovalMatrixTest {
         SmallVolume volume = new SmallVolume(Kind.ONE_COLLECTION, true, true);
         volume.padValues(20_000);
         volume.fill(1, 50 << 20, true);
-        volume.disk().setOtherUsageBytes(0);
-        volume.disk().setOtherUsageBytes(SmallVolume.CAPACITY_BYTES * 85 / 100 - volume.usedBytes());
+        volume.letOtherFilesFillTo(0.85);
 
         IntStream.range(0, 120).forEach(second -> volume.run(Duration.ofSeconds(1)));
 
@@ -279,8 +274,7 @@ class RemovalMatrixTest {
         }
         // The node reacts to the first round by packing its log.
         for (int round = 0; round < 2; round++) {
-            volume.disk().setOtherUsageBytes(0);
-            volume.disk().setOtherUsageBytes(SmallVolume.CAPACITY_BYTES * 88 / 100 - volume.usedBytes());
+            volume.letOtherFilesFillTo(0.88);
             volume.run(Duration.ofSeconds(10));
         }
 
@@ -298,8 +292,7 @@ class RemovalMatrixTest {
             volume.client().expect(204, "PUT /v1/items/big/c/k" + item + "?ttl=20s " + value);
             volume.run(Duration.ofMillis(20));
         }
-        volume.disk().setOtherUsageBytes(0);
-        volume.disk().setOtherUsageBytes(SmallVolume.CAPACITY_BYTES * 92 / 100 - volume.usedBytes());
+        volume.letOtherFilesFillTo(0.92);
 
         volume.awaitBucketBytes(volume.bucketBytes() - (10 << 20));
         volume.awaitPutAccepted();

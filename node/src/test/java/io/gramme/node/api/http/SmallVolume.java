@@ -153,6 +153,12 @@ final class SmallVolume {
         sampleUsage();
     }
 
+    /** Resizes the files of other programs, so that this part of the volume is used. */
+    void letOtherFilesFillTo(double fraction) {
+        disk().setOtherUsageBytes(0);
+        disk().setOtherUsageBytes((long) (fraction * CAPACITY_BYTES) - usedBytes());
+    }
+
     /** Long names make an index much larger than its values. */
     private SimRequest beginWrite(boolean expires) {
         String path = kind.prefix.replace("%d", Integer.toString(paths.size() % 256)) + text(200);
