@@ -6,10 +6,11 @@ import io.gramme.cli.InProcessCli.Result;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @EnabledOnOs({OS.LINUX, OS.MAC})
 class ReleasedPoliciesIT {
@@ -19,9 +20,10 @@ class ReleasedPoliciesIT {
     @TempDir
     Path backup;
 
-    @Test
-    void aNewClusterGetsThePoliciesOfAReleasedBackupButNotItsDroppedBucket() throws IOException {
-        ReleasedBackup.unpack("0.7.0", backup);
+    @ParameterizedTest
+    @ValueSource(strings = {"0.7.0", "0.8.0"})
+    void aNewClusterGetsThePoliciesOfAReleasedBackupButNotItsDroppedBucket(String release) throws IOException {
+        ReleasedBackup.unpack(release, backup);
         try (RealNodes nodes = new RealNodes(home)) {
             succeed(nodes, "local up --nodes 1 --base-port " + nodes.basePort());
 

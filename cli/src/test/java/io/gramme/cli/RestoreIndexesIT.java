@@ -120,7 +120,7 @@ class RestoreIndexesIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.6.0", "0.7.0"})
+    @ValueSource(strings = {"0.6.0", "0.7.0", "0.8.0"})
     void restoresTheDocumentsAndIndexOfAReleasedBackup(String release, @TempDir Path released) throws IOException {
         String bucket = "released-" + release;
         ReleasedBackup.unpack(release, released);

@@ -40,7 +40,7 @@ class ReleasedBackupIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.5.0", "0.6.0", "0.7.0"})
+    @ValueSource(strings = {"0.5.0", "0.6.0", "0.7.0", "0.8.0"})
     void restoresAndContinuesInItsGenerationAndUnderItsName(String release) throws Exception {
         ReleasedBackup.unpack(release, dir);
         try (BackupOperator operator = new BackupOperator(dir)) {
