@@ -7,7 +7,7 @@ GRAMME_ENDPOINTS=localhost:7070 uvicorn --app-dir examples/fastapi shop:app
 import os
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Annotated
 
 from fastapi import BackgroundTasks, Depends, FastAPI, HTTPException, Query, Request
@@ -99,7 +99,7 @@ async def check_out(shop: Shop, user: str, tasks: BackgroundTasks) -> Order:
         if not (items := contents(await shop.carts.get(user))):
             raise HTTPException(409, "the cart is empty")
         number = await shop.numbers.add("orders")
-        order = Order(number=number, user=user, items=items, placed=datetime.now(timezone.utc))
+        order = Order(number=number, user=user, items=items, placed=datetime.now(UTC))
         await shop.orders.put(str(number), order)
         await shop.carts.patch(user, inc={gramme.path("items", sku): -quantity for sku, quantity in items.items()})
     tasks.add_task(shop.audit.put, str(number), f"{user} checked out")

@@ -5,7 +5,7 @@ import math
 import random
 import struct
 from dataclasses import dataclass, field, make_dataclass
-from datetime import date, datetime, time, timedelta, timezone
+from datetime import UTC, date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from enum import Enum, IntEnum
 from typing import Any, Literal, NewType
@@ -102,7 +102,7 @@ class Point:
 
 
 def moment(source):
-    zone = source.choice([None, timezone.utc, timezone(timedelta(minutes=-210))])
+    zone = source.choice([None, UTC, timezone(timedelta(minutes=-210))])
     return datetime(2026, 1, 1, tzinfo=zone) + timedelta(microseconds=source.getrandbits(45))
 
 
@@ -191,7 +191,7 @@ def test_dataclass_reads_what_other_languages_write():
 
     codec = gramme.model_codec(Payment)
     read = codec.decode(b'{"amount":12345678901234567890.10,"at":"2026-01-01T00:00:00Z","rate":2,"unknown":1}')
-    assert read == Payment(Decimal("12345678901234567890.10"), datetime(2026, 1, 1, tzinfo=timezone.utc), 2)
+    assert read == Payment(Decimal("12345678901234567890.10"), datetime(2026, 1, 1, tzinfo=UTC), 2)
     with pytest.raises(ValueError, match=r"Payment cannot be created.*amount"):
         codec.decode(b"{}")
 

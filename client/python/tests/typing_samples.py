@@ -1,8 +1,6 @@
 """The types that users' type checkers see. mypy checks this file, and fails on an `ignore` that is not needed."""
 
-from typing import Any
-
-from typing_extensions import assert_type
+from typing import Any, assert_type
 
 import gramme
 

@@ -36,7 +36,7 @@ from ._urllib3 import BlockingRuntime, resolve
 
 _Sessions: TypeAlias = dict[Pool, aiohttp.ClientSession]
 _GRACE_SECONDS = 0.01
-_FAILURES = (aiohttp.ClientError, asyncio.TimeoutError, OSError)
+_FAILURES = (aiohttp.ClientError, OSError)
 _UNSENT = (aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError)
 _INHERITED: list[object] = []
 """Keeps a parent's connections in a forked child. Closing them would remove them from the parent's selector too."""
@@ -137,7 +137,7 @@ class AsyncioRuntime:
         self._settings = settings
         self._pid = os.getpid()
         self._blocking = BlockingRuntime(settings)
-        self._sessions: dict[asyncio.AbstractEventLoop, tuple[_Sessions, AsyncGenerator[Any, None]]] = {}
+        self._sessions: dict[asyncio.AbstractEventLoop, tuple[_Sessions, AsyncGenerator[Any]]] = {}
         self._tasks: set[asyncio.Task[None]] = set()
         self._streams: weakref.WeakSet[_Stream] = weakref.WeakSet()
 
@@ -155,7 +155,7 @@ class AsyncioRuntime:
             value: T = end.value
             return value
 
-    async def iterate(self, source: Source[T]) -> AsyncGenerator[T, None]:
+    async def iterate(self, source: Source[T]) -> AsyncGenerator[T]:
         result = None
         try:
             while True:
@@ -222,7 +222,7 @@ class AsyncioRuntime:
         if loop in self._sessions:
             await self._sessions[loop][1].aclose()
 
-    async def _own_sessions(self, loop: asyncio.AbstractEventLoop) -> AsyncGenerator[_Sessions, None]:
+    async def _own_sessions(self, loop: asyncio.AbstractEventLoop) -> AsyncGenerator[_Sessions]:
         """An event loop closes its asynchronous generators when it shuts down, and with this one the sessions."""
         pid, sessions = os.getpid(), {pool: self._new_session(pool) for pool in Pool}
         try:
@@ -267,7 +267,7 @@ class AsyncioRuntime:
             return await cast("_Stream", effect.stream).read()
         if isinstance(effect, Resolve):
             # The process may be unable to start a thread.
-            with suppress(RuntimeError, asyncio.TimeoutError):
+            with suppress(RuntimeError, TimeoutError):
                 return await asyncio.wait_for(asyncio.to_thread(resolve, effect), self._settings.attempt_timeout / 2)
             return []
         if effect.until is None:

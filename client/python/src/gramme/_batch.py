@@ -6,7 +6,7 @@ import copy
 import json
 from base64 import b64encode
 from collections.abc import Callable, Iterator, Mapping
-from typing import TYPE_CHECKING, Any, Generic
+from typing import Any, Generic, Unpack
 
 from ._bucket import AsyncBucket, AsyncCollection, Bucket, Collection
 from ._call import EXPIRED, Attempts, Call, Kind, Progress
@@ -21,9 +21,6 @@ from ._modes import Asyncio, Blocking, Bound, M, operation
 from ._patch import Patch, patch_json
 from ._strong import AsyncStrongBucket, StrongBucket
 from ._wire import Duration, Name, Regions, call_timeout, check_names_differ, check_regions, integer, millis, name_bytes
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 _MAX_OPERATIONS = 1000
 _MAX_BYTES = 1 << 20

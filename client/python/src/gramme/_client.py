@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Generic, overload
+from typing import TYPE_CHECKING, Any, Generic, Self, TypedDict, Unpack, overload
 
 from ._batch import AsyncBatch, Batch
 from ._bucket import AsyncBucket, Bucket
@@ -23,7 +23,6 @@ from ._urllib3 import BlockingRuntime
 from ._wire import Duration, Name
 
 if TYPE_CHECKING:
-    from typing_extensions import Self, TypedDict, Unpack
 
     class _Keywords(TypedDict, Generic[V], total=False):
         resolve: Resolver[V] | None

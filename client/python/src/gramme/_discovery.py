@@ -144,7 +144,7 @@ class Discovery:
                 and _port(url)
                 and (each.get("state") != "unknown" or (url in self._members and not may_be_copy))
             }
-        except (ValueError, KeyError, TypeError):
+        except ValueError, KeyError, TypeError:
             return False
         # A node before release 0.7.0 does not send the id, and could not confirm it.
         cluster = result.headers.get("Gramme-Cluster")

@@ -137,7 +137,7 @@ class Emit(Generic[T_co]):
 
 Effect: TypeAlias = Send | Read | Resolve | Sleep
 Op: TypeAlias = Generator[Effect, Any, T]
-Source: TypeAlias = Generator[Effect | Emit[T], Any, None]
+Source: TypeAlias = Generator[Effect | Emit[T], Any]
 
 
 class Runtime(Protocol):

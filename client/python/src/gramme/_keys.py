@@ -6,7 +6,7 @@ import copy
 from collections.abc import Mapping
 from dataclasses import dataclass
 from time import monotonic
-from typing import TYPE_CHECKING, ClassVar, Generic
+from typing import ClassVar, Generic, Self
 
 from ._call import Attempts, Call, Kind, send_patch
 from ._codecs import Codec, V
@@ -31,9 +31,6 @@ from ._wire import (
     millis,
     query,
 )
-
-if TYPE_CHECKING:
-    from typing_extensions import Self
 
 _WATCH_SECONDS = 20
 

@@ -41,7 +41,7 @@ class Release:
     def _send(self) -> Op[bool]:
         try:
             yield from self._call.run(Attempts(self._core, timeout=self._timeout, pool=Pool.LEASES))
-        except (LockLostError, ConflictError):
+        except LockLostError, ConflictError:
             return False
         return True
 
@@ -125,7 +125,7 @@ class _Lease(Bound[M]):
                     yield from Call("PUT", target, Kind.STRONG).run(
                         Attempts(self._core, timeout=timeout, pool=Pool.LEASES)
                     )
-                except (LockLostError, ConflictError):
+                except LockLostError, ConflictError:
                     return
                 except GrammeError as error:
                     failures += 1

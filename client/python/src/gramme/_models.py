@@ -210,8 +210,7 @@ def _build_scalar(kind: Any, arguments: tuple[Any, ...], value: Any, exact: Exac
     if kind is Decimal and actual in (str, int, float):
         return Decimal(value if actual is str else exact.dump(value).decode())
     if kind in _TIMES and actual is str:
-        # Python 3.10 does not read the suffix that other languages write for UTC.
-        return kind.fromisoformat(value.replace("Z", "+00:00"))
+        return kind.fromisoformat(value)
     if (kind is UUID and actual is str) or (isinstance(kind, type) and issubclass(kind, Enum)):
         return kind(value)
     raise ValueError

@@ -9,7 +9,6 @@ from __future__ import annotations
 import functools
 import inspect
 from collections.abc import AsyncGenerator, Callable, Coroutine, Generator
-from types import FunctionType, MethodType
 from typing import Any, ClassVar, Concatenate, Generic, NamedTuple, ParamSpec, Protocol, TypeVar, overload
 
 from ._core import Core
@@ -72,35 +71,9 @@ def _derive(owner: type[Bound[Any]], definition: Any) -> Any:
     method.__qualname__ = f"{owner.__name__}.{method.__name__}"
     method.__annotations__ = {**definition.__annotations__, "return": result}
     vars(method)["__signature__"] = inspect.signature(definition).replace(return_annotation=result)
-    return _CoroutineFunction(method) if owner._is_asyncio and form.is_awaited else method
-
-
-async def _coroutine() -> None:
-    pass
-
-
-class _CoroutineFunction:
-    """Presents a function that returns a coroutine as an `async def`, which frameworks and mocks look for.
-
-    A real one would encode a value only when awaited, and so store the changes that its caller has made meanwhile.
-    From Python 3.12, `inspect.markcoroutinefunction` does the same.
-    """
-
-    __class__ = FunctionType  # type: ignore[assignment]
-    __code__ = _coroutine.__code__
-
-    def __init__(self, function: Callable[..., Any]) -> None:
-        functools.update_wrapper(self, function)
-        self._function = function
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self._function, name)
-
-    def __get__(self, instance: object, owner: object = None) -> Any:
-        return self if instance is None else MethodType(self, instance)
-
-    def __call__(self, /, *args: Any, **kwargs: Any) -> Any:
-        return self._function(*args, **kwargs)
+    # Frameworks and mocks look for an `async def`. A real one would encode a value only when awaited, and so store the
+    # changes that its caller has made meanwhile.
+    return inspect.markcoroutinefunction(method) if owner._is_asyncio and form.is_awaited else method
 
 
 class _Operation(Protocol[P, T_co]):
@@ -112,9 +85,9 @@ class _Operation(Protocol[P, T_co]):
 
 class _Iteration(Protocol[P, T_co]):
     @overload
-    def __get__(self, instance: Bound[Blocking], owner: Any = ..., /) -> Callable[P, Generator[T_co, None, None]]: ...
+    def __get__(self, instance: Bound[Blocking], owner: Any = ..., /) -> Callable[P, Generator[T_co]]: ...
     @overload
-    def __get__(self, instance: Bound[Asyncio], owner: Any = ..., /) -> Callable[P, AsyncGenerator[T_co, None]]: ...
+    def __get__(self, instance: Bound[Asyncio], owner: Any = ..., /) -> Callable[P, AsyncGenerator[T_co]]: ...
 
 
 def operation(definition: Callable[Concatenate[Any, P], Op[T]]) -> _Operation[P, T]:

@@ -82,7 +82,7 @@ class _Pages(Bound[M], Generic[M, T]):
         return Page([selection.convert(element) for element in body[selection.member]], body.get("next") or None)
 
 
-class Pages(_Pages[Blocking, T], Generator[T, None, None], mode=Blocking):
+class Pages(_Pages[Blocking, T], Generator[T], mode=Blocking):
     """Yields up to `limit` elements after `cursor`, and requests `page_size` at a time, each time with `timeout`."""
 
     def send(self, value: None, /) -> T:
@@ -93,7 +93,7 @@ class Pages(_Pages[Blocking, T], Generator[T, None, None], mode=Blocking):
         return self._elements.throw(*error)
 
 
-class AsyncPages(_Pages[Asyncio, T], AsyncGenerator[T, None], mode=Asyncio):
+class AsyncPages(_Pages[Asyncio, T], AsyncGenerator[T], mode=Asyncio):
     """The asyncio form of `Pages`."""
 
     def asend(self, value: None, /) -> Any:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from typing import TYPE_CHECKING
+from typing import Unpack
 
 from ._call import Kind
 from ._codecs import V
@@ -15,9 +15,6 @@ from ._modes import M, iteration, operation
 from ._patch import Patch, patch_json
 from ._update import update
 from ._wire import Duration, Name, Regions, query
-
-if TYPE_CHECKING:
-    from typing_extensions import Unpack
 
 
 def _select(patching: Op[tuple[Written, Response]], result: Callable[[Written, Response], T]) -> Op[T]:

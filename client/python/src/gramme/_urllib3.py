@@ -174,7 +174,7 @@ class _Peer:
 def resolve(lookup: Resolve) -> list[str]:
     try:
         return [str(each[4][0]) for each in socket.getaddrinfo(lookup.name, lookup.port, type=socket.SOCK_STREAM)]
-    except (OSError, UnicodeError):
+    except OSError, UnicodeError:
         return []
 
 
@@ -197,7 +197,7 @@ class BlockingRuntime:
             value: T = end.value
             return value
 
-    def iterate(self, source: Source[T]) -> Generator[T, None, None]:
+    def iterate(self, source: Source[T]) -> Generator[T]:
         result = None
         try:
             while True:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 import struct
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from typing import Any, TypeAlias
 
 __all__ = ["Part", "decode", "encode", "prefix"]
@@ -66,7 +66,7 @@ def _encode(part: Part) -> bytes:
         raise TypeError(f"a part of a sort key must be int, float, datetime, str or bytes, not {type(part).__name__}")
     if part.utcoffset() is None:
         raise ValueError(f"the time {part} has no time zone; add one, such as tzinfo=timezone.utc")
-    return part.astimezone(timezone.utc).replace(tzinfo=None).isoformat(timespec="microseconds").encode() + b"000Z"
+    return part.astimezone(UTC).replace(tzinfo=None).isoformat(timespec="microseconds").encode() + b"000Z"
 
 
 def _decode(data: bytes, kind: type[Part]) -> Any:
@@ -76,5 +76,5 @@ def _decode(data: bytes, kind: type[Part]) -> Any:
         bits = int(data, 16)
         return struct.unpack(">d", (bits ^ (_SIGN if bits & _SIGN else _ALL_BITS)).to_bytes(8, "big"))[0]
     if kind is datetime:
-        return datetime.fromisoformat(data[:-4].decode()).replace(tzinfo=timezone.utc)
+        return datetime.fromisoformat(data[:-4].decode()).replace(tzinfo=UTC)
     return data.decode() if kind is str else data

@@ -11,7 +11,6 @@ from typing import Any
 from asgiref.sync import sync_to_async
 from django.core.cache.backends.base import DEFAULT_TIMEOUT, BaseCache
 from django.core.exceptions import ImproperlyConfigured
-from django.utils.functional import cached_property
 
 from .._bucket import Bucket
 from .._client import Client
@@ -60,8 +59,7 @@ class GrammeCache(BaseCache):
         self._strong = options.pop("strong", False)
         self._client = connect(location, options, "the Gramme cache")
 
-    # Before Python 3.12, the decorator in functools holds one lock for all instances during the request.
-    @cached_property
+    @functools.cached_property
     def _bucket(self) -> Bucket[Any] | StrongBucket[Any]:
         return self._client.strong(self._name, _PICKLE) if self._strong else _lww_bucket(self._client, self._name)
 
@@ -204,7 +202,10 @@ class GrammeCache(BaseCache):
         return await sync_to_async(self.get_many)(keys, version)
 
     async def aset_many(
-        self, data: Mapping[Any, Any], timeout: Any = DEFAULT_TIMEOUT, version: int | None = None
+        self,
+        data: Mapping[Any, Any],
+        timeout: Any = DEFAULT_TIMEOUT,  # noqa: ASYNC109 (Django's name for the TTL)
+        version: int | None = None,
     ) -> list[Any]:
         return await sync_to_async(self.set_many)(data, timeout, version)
 

@@ -96,7 +96,7 @@ class _Key:
         ttl = min(record.longest + _TTL_MARGIN_SECONDS, MAX_TTL_SECONDS)
         try:
             self._bucket.put(self._name, record, context=read.context, ttl=ttl, if_match=if_match)
-        except (ConflictError, PreconditionFailedError):
+        except ConflictError, PreconditionFailedError:
             return False
         except UnavailableError as error:
             if error.type == "disk-full" and record.ended and read.value and not read.value.ended:
