@@ -12,7 +12,7 @@
 
   <properties>
     <!-- Must match the version in build/console/package.json. -->
-    <preact.version>10.27.2</preact.version>
+    <preact.version>10.28.0</preact.version>
     <!-- Unit tests use both cores. Integration tests mostly wait, so they get a third JVM. -->
     <forkCount>2</forkCount>
     <gramme.integration.forks>3</gramme.integration.forks>
@@ -34,7 +34,7 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
-      <!-- Vert.x adds Jackson 3 if the build runs on JDK 21 or later. The node uses Jackson 2 on every JDK. -->
+      <!-- Vert.x supports both Jackson 2 and Jackson 3. The node uses only Jackson 2. -->
       <exclusions>
         <exclusion>
           <groupId>tools.jackson.core</groupId>
@@ -197,7 +197,6 @@
               </artifactItems>
               <outputDirectory>${project.build.outputDirectory}/ui/lib</outputDirectory>
               <markersDirectory>${project.build.directory}/webjars</markersDirectory>
-              <silent>true</silent>
             </configuration>
           </execution>
         </executions>

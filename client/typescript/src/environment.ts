@@ -8,7 +8,7 @@ const TOKEN_FILE_REFRESH_MS = 1000;
 /** Reads the `GRAMME_*` variables, which the CLI and the other clients share. */
 export function optionsFromEnvironment(): Partial<GrammeOptions> {
   if (!isNode()) {
-    throw new TypeError("Gramme.fromEnv needs Node.js 20.16 or later; pass the settings to new Gramme() instead");
+    throw new TypeError("Gramme.fromEnv needs Node.js; pass the settings to new Gramme() instead");
   }
   const [ca, cert, key] = ["GRAMME_CA", "GRAMME_CERT", "GRAMME_KEY"].map((name) => readFile(name));
   const attempts = variable("GRAMME_MAX_ATTEMPTS");

@@ -1,7 +1,7 @@
 import {kindOf, shown} from "./arguments.js";
 import {randomId} from "./bytes.js";
 
-// JSON.parse and JSON.stringify cannot handle the digits of a large integer before Node.js 21. Such a number therefore
+// JSON.parse and JSON.stringify cannot handle the digits of a large integer in older browsers. Such a number therefore
 // passes through them as a string with a random prefix, which no data can contain.
 let marker: string | undefined;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
