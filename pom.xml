@@ -50,7 +50,7 @@
     <revision>0.8.0</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- Set to false to list all warnings; otherwise the first warning fails the build. -->
     <gramme.failOnWarning>true</gramme.failOnWarning>
     <!-- Most tests are too short to benefit from JIT optimization. Modules with hot test loops leave this empty. -->
@@ -67,7 +67,6 @@
     <gramme.published>resolveCiFriendliesOnly</gramme.published>
     <!-- Where each module builds; see the profile quick. -->
     <gramme.target>target</gramme.target>
-    <gramme.classes>classes</gramme.classes>
     <gramme.root>${maven.multiModuleProjectDirectory}</gramme.root>
 
     <!-- This BOM also manages the versions of Netty and Jackson. -->
@@ -77,7 +76,7 @@
     <dropwizard.metrics.version>4.2.40</dropwizard.metrics.version>
     <!-- The version of Spring Boot 3.5, because the starter must work with it. -->
     <micrometer.version>1.15.12</micrometer.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <!-- Boot's Log4j version takes precedence over the one from Vert.x. -->
     <spring.boot.version>3.5.16</spring.boot.version>
     <spring.boot.log4j.version>2.24.3</spring.boot.log4j.version>
@@ -88,30 +87,30 @@
     <shedlock.version>6.6.1</shedlock.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>4.6.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <snakeyaml.version>2.7</snakeyaml.version>
-    <aws.version>2.59.7</aws.version>
+    <aws.version>2.61.10</aws.version>
     <tink.version>1.24.0</tink.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
     <jna.version>5.19.1</jna.version>
     <helm.version>0.0.21</helm.version>
-    <kubernetes.version>7.9.0</kubernetes.version>
+    <kubernetes.version>8.0.0</kubernetes.version>
     <ycsb.version>0.17.0</ycsb.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <checkstyle.version>10.26.1</checkstyle.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <checkstyle.version>14.6.0</checkstyle.version>
     <palantir.version>2.103.0</palantir.version>
-    <zstd.version>1.6.0-1</zstd.version>
+    <zstd.version>1.6.0-3</zstd.version>
     <!-- Pins transitive dependencies whose versions are unbounded or outdated. docs/adr/0002 gives the reasons. -->
-    <kotlin.version>2.4.21</kotlin.version>
-    <lz4.version>1.14.1</lz4.version>
+    <kotlin.version>2.5.0</kotlin.version>
+    <lz4.version>1.17.1</lz4.version>
   </properties>
 
   <dependencyManagement>
@@ -363,7 +362,6 @@
   </dependencies>
 
   <build>
-    <outputDirectory>${project.build.directory}/${gramme.classes}</outputDirectory>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -374,17 +372,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>-Xmx1g -XX:+UseParallelGC -XX:-OmitStackTraceInFastThrow ${gramme.test.compiler}</argLine>
             <trimStackTrace>false</trimStackTrace>
@@ -397,11 +395,13 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>-Xmx1g -XX:+UseParallelGC -XX:-OmitStackTraceInFastThrow ${gramme.test.compiler}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${gramme.integration.forks}</forkCount>
+            <!-- Otherwise -DskipTests would skip only the unit tests. -->
+            <skipITs>${skipTests}</skipITs>
             <!-- The same class path as for unit tests, so that -Dtest can run an integration test too. -->
             <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           </configuration>
@@ -417,17 +417,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
           <configuration>
             <skip>true</skip>
           </configuration>
@@ -435,33 +435,33 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.5.1</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <!-- Checks binary compatibility with the last release; see build/keep-release. -->
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
-          <version>0.27.0</version>
+          <version>1.1.0</version>
           <executions>
             <execution>
               <id>released</id>
@@ -517,7 +517,7 @@
         <!-- Writes the version into installed POMs, because an application's build cannot resolve ${revision}. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
+        <version>1.10.2</version>
         <configuration>
           <flattenMode>${gramme.published}</flattenMode>
           <updatePomFile>true</updatePomFile>
@@ -536,7 +536,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>enforce</id>
@@ -546,11 +546,11 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Gramme needs JDK 17 or later; set JAVA_HOME.</message>
+                  <version>[25,)</version>
+                  <message>Gramme needs JDK 25 or later; set JAVA_HOME.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.9,)</version>
+                  <version>[3.10,)</version>
                   <message>Use ./mvnw, which provides the Maven version that this build is tested with.</message>
                 </requireMavenVersion>
                 <banDynamicVersions>
@@ -579,7 +579,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>
@@ -637,7 +637,7 @@
       <plugin>
         <groupId>de.thetaphi</groupId>
         <artifactId>forbiddenapis</artifactId>
-        <version>3.10</version>
+        <version>3.11</version>
         <configuration>
           <failOnUnsupportedJava>false</failOnUnsupportedJava>
           <failOnMissingClasses>false</failOnMissingClasses>
@@ -737,46 +737,8 @@
       </build>
     </profile>
     <profile>
-      <!-- Each JDK has other warnings, so only JDK 17 analyses the code. It must not reuse these classes. -->
-      <id>newer-jdk</id>
-      <activation>
-        <jdk>[18,)</jdk>
-        <property>
-          <name>!quick</name>
-        </property>
-      </activation>
-      <properties>
-        <gramme.failOnWarning>false</gramme.failOnWarning>
-        <gramme.classes>unanalysed-classes</gramme.classes>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>notice</id>
-                <inherited>false</inherited>
-                <phase>validate</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <target>
-                    <echo>Error Prone and NullAway need JDK 17, and are skipped on JDK ${java.version}.</echo>
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
       <id>error-prone</id>
       <activation>
-        <jdk>[17,18)</jdk>
         <property>
           <name>!quick</name>
         </property>
@@ -791,7 +753,7 @@
                 <id>default-compile</id>
                 <configuration>
                   <compilerArgs combine.children="append">
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:FutureReturnValueIgnored:OFF -Xep:AnnotateFormatMethod:OFF -Xep:ArrayRecordComponent:OFF -Xep:InlineMeSuggester:OFF -Xep:UnusedVariable:OFF -Xep:EffectivelyPrivate:OFF -Xep:StringConcatToTextBlock:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:MissingSummary:OFF -Xep:EmptyBlockTag:OFF -Xep:InvalidBlockTag:OFF -Xep:UnnecessaryParentheses:OFF -Xep:AssignmentExpression:OFF</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:FutureReturnValueIgnored:OFF -Xep:AnnotateFormatMethod:OFF -Xep:ArrayRecordComponent:OFF -Xep:InlineMeSuggester:OFF -Xep:UnusedVariable:OFF -Xep:EffectivelyPrivate:OFF -Xep:StringConcatToTextBlock:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:MissingSummary:OFF -Xep:EmptyBlockTag:OFF -Xep:InvalidBlockTag:OFF -Xep:UnnecessaryParentheses:OFF -Xep:AssignmentExpression:OFF -Xep:IfChainToSwitch:OFF -Xep:MixedMutabilityReturnType:OFF</arg>
                   </compilerArgs>
                   <annotationProcessorPaths combine.children="append">
                     <path>
@@ -882,7 +844,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <id>sources</id>

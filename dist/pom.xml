@@ -62,7 +62,6 @@
               <excludeGroupIds>${gramme.backup.groups}</excludeGroupIds>
               <outputDirectory>${gramme.home}/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
-              <silent>true</silent>
             </configuration>
           </execution>
           <execution>
@@ -75,7 +74,6 @@
               <includeScope>runtime</includeScope>
               <includeGroupIds>${gramme.backup.groups}</includeGroupIds>
               <outputDirectory>${gramme.home}/lib/backup</outputDirectory>
-              <silent>true</silent>
             </configuration>
           </execution>
           <execution>
@@ -93,7 +91,6 @@
               <markersDirectory>${gramme.home}/licenses/done</markersDirectory>
               <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
               <stripVersion>true</stripVersion>
-              <silent>true</silent>
             </configuration>
           </execution>
         </executions>
@@ -102,7 +99,7 @@
         <!-- Generates THIRD-PARTY.txt. The build fails if a library's licence is missing or not listed here. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>license-maven-plugin</artifactId>
-        <version>2.7.1</version>
+        <version>2.11.1</version>
         <executions>
           <execution>
             <id>third-party</id>

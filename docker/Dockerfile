@@ -1,9 +1,9 @@
 # Builds Gramme from source. Run from the project root:
 #   docker build -f docker/Dockerfile -t gramme .
-# Both base images need Java 17 or later and glibc. To use a mirror of Maven Central, add
+# Both base images need Java 25 or later and glibc. To use a mirror of Maven Central, add
 #   --secret id=maven,src=$HOME/.m2/settings.xml
-ARG JDK=eclipse-temurin:17-jdk
-ARG JRE=eclipse-temurin:17-jre
+ARG JDK=eclipse-temurin:25-jdk
+ARG JRE=eclipse-temurin:25-jre
 
 FROM ${JDK} AS build
 WORKDIR /src

@@ -86,7 +86,7 @@ jre_image() {
   install debootstrap debootstrap
   if ! has gramme-try-jre; then
     say "building a base image with debootstrap (first run only)"
-    run "$work/debootstrap.log" debootstrap --variant=minbase --include=openjdk-17-jre-headless bookworm "$work/root" \
+    run "$work/debootstrap.log" debootstrap --variant=minbase --include=openjdk-25-jre-headless trixie "$work/root" \
       || { tail -n 3 "$work/debootstrap.log" >&2 && exit 1; }
     rm -rf "$work"/root/var/cache/apt/archives/*.deb "$work"/root/var/lib/apt/lists/*
     tar -C "$work/root" -c . | docker import - gramme-try-jre >/dev/null
@@ -100,7 +100,7 @@ jdk_image() {
     cp -rL /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/java "$work/jdk/"
     cat >"$work/jdk/Dockerfile" <<'EOF'
 FROM gramme-try-jre
-RUN apt-get update && apt-get install -y --no-install-recommends openjdk-17-jdk-headless curl unzip
+RUN apt-get update && apt-get install -y --no-install-recommends openjdk-25-jdk-headless curl unzip
 COPY ca-certificates.crt /etc/ssl/certs/
 COPY java /etc/ssl/certs/java
 EOF

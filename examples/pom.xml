@@ -11,8 +11,7 @@
   <description>Example applications.</description>
 
   <properties>
-    <!-- Lucene 10 needs Java 21. -->
-    <lucene.version>9.12.3</lucene.version>
+    <lucene.version>10.6.1</lucene.version>
   </properties>
 
   <dependencies>

@@ -22,7 +22,7 @@ jobs:
         lane: [quick, analysis, simulations, integration, documents, clients]
     # .ci/run installs its linters with apt-get, so it runs as root on Debian. The init process reaps stopped nodes.
     container:
-      image: debian:12
+      image: debian:13
       options: --init
     env:
       LANG: C.UTF-8
@@ -31,14 +31,17 @@ jobs:
       - name: Install the JDK and basic tools
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends ca-certificates curl git iproute2 openjdk-17-jdk-headless openssl procps python3 unzip
+          apt-get install -y --no-install-recommends ca-certificates curl git iproute2 openjdk-25-jdk-headless openssl procps python3 unzip
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      # Debian's Node.js is too old for the TypeScript client.
+      # Debian's Python and Node.js are too old for the clients.
+      - uses: actions/setup-python@v5
+        with:
+          python-version-file: .python-version
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
       - uses: actions/cache@v4
         with:
           path: |
@@ -48,23 +51,6 @@ jobs:
           restore-keys: ${{ matrix.lane }}-
       - run: .ci/run ${{ matrix.lane }}
 
-  newer-jdks:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 20
-    strategy:
-      matrix:
-        jdk: [21, 25]
-    steps:
-      - uses: actions/checkout@v4
-        with:
-          persist-credentials: false
-      - uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: ${{ matrix.jdk }}
-          cache: maven
-      - run: ./gramme demo --no-shell
-      - run: ./test
   # Applications outside the checkout, from the text of the guides. The runner has Gradle.
   builds:
     runs-on: ubuntu-24.04
@@ -76,6 +62,6 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: .ci/system builds

@@ -20,7 +20,7 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: .ci/system slow
       - run: ./chaos/run seeds $((1000000 + GITHUB_RUN_NUMBER * 1000))

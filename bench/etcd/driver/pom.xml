@@ -1,2 +1,2 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0"><modelVersion>4.0.0</modelVersion><groupId>io.gramme</groupId><artifactId>bench-etcd-driver</artifactId><version>1</version>
-<dependencies><dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>0.8.5</version></dependency></dependencies></project>
+<dependencies><dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><version>0.8.7</version></dependency></dependencies></project>

@@ -1,2 +1,2 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0"><modelVersion>4.0.0</modelVersion><groupId>io.gramme</groupId><artifactId>bench-valkey-driver</artifactId><version>1</version>
-<dependencies><dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>6.2.0</version></dependency></dependencies></project>
+<dependencies><dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>8.0.2</version></dependency></dependencies></project>

@@ -207,7 +207,7 @@ public final class Shell {
                         matches.add(name);
                     }
                 });
-                if (spec == root) {
+                if (spec.equals(root)) {
                     matches.addAll(List.of("help", "exit"));
                 }
                 matches.addAll(values(spec, previousWords, prefix));

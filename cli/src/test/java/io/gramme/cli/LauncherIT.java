@@ -231,7 +231,7 @@ class LauncherIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1.8.0_392", "11.0.21"})
+    @ValueSource(strings = {"1.8.0_392", "11.0.21", "17.0.15", "24"})
     void reportsAJavaThatIsTooOld(String version) throws Exception {
         Path launcher = install(dir.resolve("g"));
         write("the jdk/release", "JAVA_VERSION=\"" + version + "\"\nJAVA_VERSION_DATE=\"2023-10-17\"\n");
@@ -250,7 +250,7 @@ class LauncherIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"server", "health", "shell"})
-    void allowsNativeAccessOnNewerJavaEvenIfTheFlagsAreReplaced(String command) throws Exception {
+    void allowsNativeAccessEvenIfTheFlagsAreReplaced(String command) throws Exception {
         Path launcher = install(dir.resolve("g"));
         write("the jdk/release", "JAVA_VERSION=\"25\"\n");
         Map<String, String> customOptions = Map.of("GRAMME_NODE_OPTS", "-Xmx2g", "GRAMME_TOOL_OPTS", "-Xmx1g");

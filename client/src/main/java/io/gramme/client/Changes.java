@@ -82,7 +82,7 @@ public final class Changes<K, V> implements Iterable<ChangePage<K, V>>, AutoClos
     @Override
     public Iterator<ChangePage<K, V>> iterator() {
         return new Iterator<>() {
-            /** Kept here, so that closing the feed after hasNext() does not make next() fail. */
+            // Kept here, so that closing the feed after hasNext() does not make next() fail.
             private @Nullable ChangePage<K, V> peekedPage;
 
             @Override

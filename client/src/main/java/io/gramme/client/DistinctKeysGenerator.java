@@ -47,7 +47,7 @@ final class DistinctKeysGenerator extends JsonGeneratorDelegate {
             return;
         }
         Set<String> seen =
-                names.compute(object, (unused, old) -> old == null || !object.hasCurrentName() ? new HashSet<>() : old);
+                names.compute(object, (_, old) -> old == null || !object.hasCurrentName() ? new HashSet<>() : old);
         if (!seen.add(name)) {
             throw new JsonGenerationException(
                     "two keys of a map have the text \"" + name + "\"; use keys of one type, with distinct texts",

@@ -62,9 +62,7 @@ final class JsonMerge {
             if (!sharedValuesMatch(stored.get(i), before.get(i))) {
                 return after;
             }
-            originals
-                    .computeIfAbsent(before.get(i), unused -> new ArrayDeque<>())
-                    .add(stored.get(i));
+            originals.computeIfAbsent(before.get(i), _ -> new ArrayDeque<>()).add(stored.get(i));
         }
         ArrayNode merged = after.arrayNode();
         for (JsonNode element : after) {

@@ -129,6 +129,7 @@ public final class Lease implements AutoCloseable {
      * #release}. Idempotent.
      */
     @Override
+    @SuppressWarnings("ReferenceEquality") // the future identifies the call that releases
     public void close() {
         CallerThread caller = new CallerThread(requests.wire());
         CompletableFuture<Boolean> thisRelease = new CompletableFuture<>();

@@ -115,14 +115,13 @@ final class PatchEncoder {
     }
 
     void add(String path, @Nullable Object element) {
-        added.computeIfAbsent(path, unused -> new LinkedHashSet<>()).add(encodeScalar(path, element));
+        added.computeIfAbsent(path, _ -> new LinkedHashSet<>()).add(encodeScalar(path, element));
     }
 
     void remove(String path, @Nullable Object element) {
         String json = encodeScalar(path, element);
-        added.computeIfPresent(
-                path, (unused, elements) -> elements.remove(json) && elements.isEmpty() ? null : elements);
-        removed.computeIfAbsent(path, unused -> new LinkedHashSet<>()).add(json);
+        added.computeIfPresent(path, (_, elements) -> elements.remove(json) && elements.isEmpty() ? null : elements);
+        removed.computeIfAbsent(path, _ -> new LinkedHashSet<>()).add(json);
     }
 
     private String encodeScalar(String path, @Nullable Object element) {
@@ -188,7 +187,7 @@ final class PatchEncoder {
                 throw new IllegalArgumentException("the path '" + path + "' leads through '" + parent
                         + "', which the same patch uses as a set or counter; a path leads only through objects");
             }
-            change = fieldsOf(change, parent).computeIfAbsent(name, unused -> new Change());
+            change = fieldsOf(change, parent).computeIfAbsent(name, _ -> new Change());
             from = to;
         }
         return change;
@@ -203,7 +202,7 @@ final class PatchEncoder {
         change.becomesObject = true;
         value.members()
                 .forEach((name, member) ->
-                        apply(fields.computeIfAbsent(name, unused -> new Change()), path + Patch.path(name), member));
+                        apply(fields.computeIfAbsent(name, _ -> new Change()), path + Patch.path(name), member));
     }
 
     /** Returns the changes inside a field that becomes or stays an object, and so is no counter or set. */

@@ -48,7 +48,7 @@ final class SentPatches {
                 && Bucket.cause(failure) instanceof GrammeException grammeFailure
                 && grammeFailure.outcome() == Outcome.NONE) {
             patches.computeIfPresent(
-                    id, (unused, entry) -> entry.calls == 1 ? null : new Entry(entry.firstCallNanos, entry.calls - 1));
+                    id, (_, entry) -> entry.calls == 1 ? null : new Entry(entry.firstCallNanos, entry.calls - 1));
         }
     }
 }

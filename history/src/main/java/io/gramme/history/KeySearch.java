@@ -215,7 +215,7 @@ final class KeySearch<S, A> {
 
     private void offer(Configuration<S, A> next) {
         List<BitSet> knownSets =
-                visited.computeIfAbsent(new Position<>(next.progress(), next.state()), unused -> new ArrayList<>(1));
+                visited.computeIfAbsent(new Position<>(next.progress(), next.state()), _ -> new ArrayList<>(1));
         for (BitSet usedPending : knownSets) {
             if (isSubset(usedPending, next.usedPending())) {
                 return;

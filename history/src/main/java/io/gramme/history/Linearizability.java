@@ -22,7 +22,7 @@ public final class Linearizability {
     public static <S, A> CheckResult check(Model<S, A> model, List<Operation<A>> history, int maxConfigurations) {
         Map<String, List<Operation<A>>> byKey = new TreeMap<>();
         for (Operation<A> operation : history) {
-            byKey.computeIfAbsent(operation.key(), unused -> new ArrayList<>()).add(operation);
+            byKey.computeIfAbsent(operation.key(), _ -> new ArrayList<>()).add(operation);
         }
         CheckResult result = new Linearizable();
         for (List<Operation<A>> keyHistory : byKey.values()) {

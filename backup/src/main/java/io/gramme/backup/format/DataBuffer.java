@@ -22,7 +22,7 @@ public final class DataBuffer {
     /** @param atMillis positive, and never less than the time of an earlier entry */
     public void add(long atMillis, Entry entry) {
         int slot = DataObject.slotOf(entry.key().bucket());
-        ByteArrayOutputStream block = blocks.computeIfAbsent(slot, unused -> new ByteArrayOutputStream());
+        ByteArrayOutputStream block = blocks.computeIfAbsent(slot, _ -> new ByteArrayOutputStream());
         if (times[slot] != atMillis) {
             times[slot] = atMillis;
             block.write(TIME);

@@ -139,7 +139,7 @@ final class GrowthScenario {
                 label,
                 reads,
                 node,
-                () -> BulkRunner.run(reads, KeyRange.CONCURRENCY, unused -> {
+                () -> BulkRunner.run(reads, KeyRange.CONCURRENCY, _ -> {
                     int number = ThreadLocalRandom.current().nextInt(keys);
                     return bucket.get(key(number)).thenAccept(found -> {
                         if (found.isEmpty() || !Arrays.equals(found.get().value(), value(number))) {

@@ -59,7 +59,7 @@ final class StrongCluster {
                     .asText());
         }
         RealNode busiest = Collections.max(
-                cluster.nodes.nodes(), Comparator.comparing(node -> Collections.frequency(proposers, node.name())));
+                cluster.nodes.nodes(), Comparator.comparingInt(node -> Collections.frequency(proposers, node.name())));
         return new FailoverTimer.Victim() {
             @Override
             public void kill() {

@@ -69,7 +69,7 @@ final class BackupOracle implements AgentTap {
 
     private PastStates statesIn(String region) {
         return statesByRegion.computeIfAbsent(
-                region, unused -> new PastStates(cluster, conditions.apply(region), observers));
+                region, _ -> new PastStates(cluster, conditions.apply(region), observers));
     }
 
     private long nowNanos() {

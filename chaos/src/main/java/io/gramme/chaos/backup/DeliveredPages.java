@@ -51,7 +51,7 @@ final class DeliveredPages {
             lastCopyMillis = nowMillis;
         } else {
             reportsByComplete
-                    .computeIfAbsent(parsed.position().complete(), unused -> new ArrayList<>())
+                    .computeIfAbsent(parsed.position().complete(), _ -> new ArrayList<>())
                     .add(new Report(node.effectiveRegion(), parsed.atMillis()));
         }
         int next = 0;
@@ -63,7 +63,7 @@ final class DeliveredPages {
             if (entry.kind() != kind || !SimBackup.keyOf(entry.key()).equals(change.key())) {
                 return false;
             }
-            events.computeIfAbsent(change.key(), unused -> new ArrayList<>()).add(new Event(change, entry, wallMillis));
+            events.computeIfAbsent(change.key(), _ -> new ArrayList<>()).add(new Event(change, entry, wallMillis));
         }
         return next == parsed.entries().size();
     }

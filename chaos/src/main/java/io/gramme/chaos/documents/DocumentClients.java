@@ -161,7 +161,7 @@ public final class DocumentClients {
     }
 
     DocumentHistory history(Key key) {
-        return histories.computeIfAbsent(key, unused -> new DocumentHistory(key, clockSkew, observers.problems));
+        return histories.computeIfAbsent(key, _ -> new DocumentHistory(key, clockSkew, observers.problems));
     }
 
     @Nullable

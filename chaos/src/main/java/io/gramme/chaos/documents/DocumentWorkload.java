@@ -368,7 +368,7 @@ public final class DocumentWorkload {
     }
 
     private List<Integer> addedElements(PatchBuilder patch, String path) {
-        return elements.computeIfAbsent(patch.change.key + " " + path, unused -> new ArrayList<>());
+        return elements.computeIfAbsent(patch.change.key + " " + path, _ -> new ArrayList<>());
     }
 
     private void send(PatchBuilder patch, RetryMode retryMode, Randomness random) {

@@ -49,16 +49,14 @@ final class StrayCopies {
 
     /** Tracks the copies in a record that a node has sent. */
     void recordCopies(Key key, KeyRecord record) {
-        Set<Dot> keyDots = seenDots.computeIfAbsent(key, unused -> new HashSet<>());
+        Set<Dot> keyDots = seenDots.computeIfAbsent(key, _ -> new HashSet<>());
         for (Sibling sibling : record.siblings()) {
             Fact fact = keyDots.add(sibling.dot()) ? clients.history(key).fact(factName(sibling.entry())) : null;
             if (fact != null && fact.kind != Fact.Kind.COMMON_ELEMENT) {
-                Map<Long, Dot> dots = copies.computeIfAbsent(fact.change, unused -> new HashMap<>());
+                Map<Long, Dot> dots = copies.computeIfAbsent(fact.change, _ -> new HashMap<>());
                 dots.putIfAbsent(sibling.dot().actor(), sibling.dot());
                 if (fact.change.wasDuplicated()) {
-                    duplicated
-                            .computeIfAbsent(key, unused -> new LinkedHashSet<>())
-                            .add(fact.change);
+                    duplicated.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(fact.change);
                 }
             }
         }

@@ -70,7 +70,7 @@ final class StrongEventCheck {
             oracle.reportProblem(source + " received a lock or a fence: " + change);
         }
         if (value == null || !clients.isHistoryWhole(key)) {
-            lastValues.computeIfPresent(key, (unused, last) -> new LastValue(last.version, true));
+            lastValues.computeIfPresent(key, (_, last) -> new LastValue(last.version, true));
             return;
         }
         Votes votes = votesOf(key);

@@ -134,7 +134,7 @@ final class DeadlineOracle {
     }
 
     private void register(Key key, Sent sent) {
-        sentByKey.computeIfAbsent(key, unused -> new ArrayList<>()).add(sent);
+        sentByKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(sent);
     }
 
     private Limit limitAfter(long millis, String reason) {

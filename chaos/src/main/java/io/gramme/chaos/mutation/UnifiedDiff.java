@@ -61,7 +61,7 @@ final class UnifiedDiff {
                 after.add(text);
             }
         }
-        hunksByFile.computeIfAbsent(file, unused -> new ArrayList<>()).add(new Hunk(before, after));
+        hunksByFile.computeIfAbsent(file, _ -> new ArrayList<>()).add(new Hunk(before, after));
         return index - 1;
     }
 

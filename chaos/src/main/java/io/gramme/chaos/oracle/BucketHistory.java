@@ -36,7 +36,7 @@ public final class BucketHistory {
 
     /** Records the settings that a node is about to store. */
     public void onChange(String name, BucketSettings settings) {
-        Bucket bucket = changed.computeIfAbsent(name, unused -> new Bucket());
+        Bucket bucket = changed.computeIfAbsent(name, _ -> new Bucket());
         bucket.allSettings.add(settings);
         bucket.current = Set.of();
     }

@@ -141,7 +141,7 @@ public final class FindCheck {
         LiveView view = row.listed().view();
         List<JsonNode> term = TermQuery.termOf(row);
         String text = "returned " + key + " at " + term;
-        List<List<JsonNode>> earlierTerms = returned.computeIfAbsent(key, unused -> new ArrayList<>());
+        List<List<JsonNode>> earlierTerms = returned.computeIfAbsent(key, _ -> new ArrayList<>());
         Set<List<JsonNode>> possible = possibleTerms.get(key);
         FindResult.Row last = previous;
         require(

@@ -256,7 +256,7 @@ final class KeyHistory {
 
     /** Records another dot of a write, learned from a response or an alias. */
     void addDot(LogicalWrite write, Dot dot) {
-        dotsByWrite.computeIfAbsent(write, unused -> new TreeSet<>()).add(dot);
+        dotsByWrite.computeIfAbsent(write, _ -> new TreeSet<>()).add(dot);
     }
 
     /** Records a context returned to a client, and returns whether it covers anything new. */

@@ -75,8 +75,7 @@ public final class Oracle {
     KeyHistory history(Key key) {
         return histories.computeIfAbsent(
                 key,
-                unused -> new KeyHistory(
-                        key, new KeyHistory.Rules(isLww(key), conditions, nowNanos), this::reportProblem));
+                _ -> new KeyHistory(key, new KeyHistory.Rules(isLww(key), conditions, nowNanos), this::reportProblem));
     }
 
     private boolean isLww(Key key) {

@@ -117,7 +117,7 @@ final class CoverageTap implements MessageTap {
     }
 
     private void inspect(Key key, KeyRecord record) {
-        Set<Dot> isolated = isolatedDots.computeIfAbsent(key, unused -> new HashSet<>());
+        Set<Dot> isolated = isolatedDots.computeIfAbsent(key, _ -> new HashSet<>());
         if (isolated.removeIf(record.context().vector()::covers)) {
             coverage.count(CoverageEvent.ISOLATED_DOT_FOLDED);
         }

@@ -13,9 +13,8 @@ final class PairCoverage {
 
     /** Adds the dimensions of one run. */
     void add(Set<CoverageDimension> dimensions) {
-        dimensions.forEach(
-                dimension -> covered.computeIfAbsent(dimension, unused -> EnumSet.noneOf(CoverageDimension.class))
-                        .addAll(dimensions));
+        dimensions.forEach(dimension -> covered.computeIfAbsent(dimension, _ -> EnumSet.noneOf(CoverageDimension.class))
+                .addAll(dimensions));
     }
 
     /** Lists the dimensions that never occurred, and each pair of the others that never occurred together. */

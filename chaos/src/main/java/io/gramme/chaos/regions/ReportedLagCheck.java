@@ -92,13 +92,11 @@ final class ReportedLagCheck {
                 cluster.simulation().loop().nowNanos(),
                 written.achievedQuorum().replies() == 1);
         recordDeadMembers();
-        pendingByRegion
-                .computeIfAbsent(node.region(), unused -> new ArrayDeque<>())
-                .add(write);
+        pendingByRegion.computeIfAbsent(node.region(), _ -> new ArrayDeque<>()).add(write);
         for (String to : cluster.shape().topology().regions()) {
             if (!to.equals(node.region())) {
                 pendingByRoute
-                        .computeIfAbsent(new Route(coordinator.index(), to), unused -> new ArrayDeque<>())
+                        .computeIfAbsent(new Route(coordinator.index(), to), _ -> new ArrayDeque<>())
                         .add(write);
             }
         }

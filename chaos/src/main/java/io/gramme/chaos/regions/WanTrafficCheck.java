@@ -132,7 +132,7 @@ final class WanTrafficCheck {
             findings.reportProblem("region " + from + " sent a record of " + route.key + " that cannot be decoded");
             return null;
         }
-        RelayedDots relayed = dotsByRoute.computeIfAbsent(route, unused -> new RelayedDots());
+        RelayedDots relayed = dotsByRoute.computeIfAbsent(route, _ -> new RelayedDots());
         if (relayed.dots.covers(dots)) {
             return relayed;
         }

@@ -85,7 +85,7 @@ final class ExclusiveJobs implements Application {
             case 1 -> ttl.plusMillis(random.nextInt(500));
             default -> Duration.ofMillis(random.nextInt(100));
         };
-        return after(duration).thenCompose(unused -> {
+        return after(duration).thenCompose(_ -> {
             if (lease.isValid() && duration.compareTo(ttl) >= 0) {
                 calls.count(CoverageEvent.SDK_LEASE_RENEWED);
             }
@@ -119,7 +119,7 @@ final class ExclusiveJobs implements Application {
                     acquire(client, FINAL_TTL, FINAL_WAIT).thenCompose(lease -> {
                         require(!waitEnded.isDone(), "a waiter had no turn within " + FINAL_WAIT);
                         onGranted(lease);
-                        return after(FINAL_HOLD).thenCompose(unused -> {
+                        return after(FINAL_HOLD).thenCompose(_ -> {
                             require(lease.isValid(), lease + " was not renewed");
                             return lease.release();
                         });

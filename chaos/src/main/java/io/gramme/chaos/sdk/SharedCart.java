@@ -50,8 +50,7 @@ final class SharedCart implements Application {
 
     @Override
     public void startCall(GrammeClient client, @Nullable Batch batch, Randomness random) {
-        Customer customer =
-                customers.computeIfAbsent(client, unused -> new Customer(client.session(), new TreeSet<>()));
+        Customer customer = customers.computeIfAbsent(client, _ -> new Customer(client.session(), new TreeSet<>()));
         Bucket<String, String> carts = bucket(client).in(customer.session);
         if (batch == null && random.nextInt(3) > 0) {
             String item = "i" + itemCount++;

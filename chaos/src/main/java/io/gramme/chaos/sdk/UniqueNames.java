@@ -63,7 +63,7 @@ final class UniqueNames implements Application {
                 record(
                         StrongCall.delete(),
                         batch == null ? names.async().delete(KEY) : batch.delete(names, KEY, defaults),
-                        unused -> StrongReply.applied(0));
+                        _ -> StrongReply.applied(0));
             default ->
                 record(
                         StrongCall.get(),

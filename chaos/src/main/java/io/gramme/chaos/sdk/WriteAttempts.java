@@ -48,7 +48,7 @@ final class WriteAttempts {
         if (id == null) {
             return;
         }
-        List<Attempt> earlier = attempts.computeIfAbsent(id, unused -> new ArrayList<>());
+        List<Attempt> earlier = attempts.computeIfAbsent(id, _ -> new ArrayList<>());
         if (earlier.stream().anyMatch(attempt -> attempt.hasStartTime && !attempt.response.isDone())) {
             coverage.accept(
                     request.method().equals("PATCH") ? CoverageEvent.SDK_PATCH_HEDGED : CoverageEvent.SDK_PUT_HEDGED);

@@ -51,7 +51,7 @@ public final class StrongChanges {
             return end -> {};
         }
         Call call = new Call(command, nowNanos.getAsLong());
-        List<Call> ofKey = calls.computeIfAbsent(key, unused -> new ArrayList<>());
+        List<Call> ofKey = calls.computeIfAbsent(key, _ -> new ArrayList<>());
         ofKey.add(call);
         return end -> {
             if (end.result() instanceof StrongResult.Applied applied) {

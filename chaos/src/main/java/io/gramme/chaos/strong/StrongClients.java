@@ -201,7 +201,7 @@ public final class StrongClients {
             schedule(behavior.delayMillis(), () -> {});
         }
         Consumer<RetriedCall.CallResult> listObserver = isHistoryCut(key)
-                ? unused -> {}
+                ? _ -> {}
                 : listCheck.onCall(key, request).andThen(changes.onCall(key, request.command()));
         newCall(key, request.command(), behavior, random).start(sinceVersion(random), callResult -> {
             inFlight--;

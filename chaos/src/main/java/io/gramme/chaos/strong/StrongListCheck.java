@@ -54,7 +54,7 @@ final class StrongListCheck {
 
     /** Records the start of a call, and returns the listener for its end. */
     Consumer<RetriedCall.CallResult> onCall(Key key, ModeledRequest request) {
-        KeyState state = keys.computeIfAbsent(key, unused -> new KeyState());
+        KeyState state = keys.computeIfAbsent(key, _ -> new KeyState());
         Kind kind = request.command().kind();
         boolean removes = kind == Kind.DELETE || request.lifetimeMillis() > 0;
         if (removes) {

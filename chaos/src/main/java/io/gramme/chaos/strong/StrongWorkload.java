@@ -113,7 +113,7 @@ public final class StrongWorkload {
     }
 
     private void useLock(Key key, Randomness random) {
-        List<Long> granted = grants.computeIfAbsent(key, unused -> new ArrayList<>(List.of(1L)));
+        List<Long> granted = grants.computeIfAbsent(key, _ -> new ArrayList<>(List.of(1L)));
         switch (random.nextInt(20)) {
             case 0 -> call(key, ModeledRequest.DELETE, random);
             case 1, 2 -> call(key, ModeledRequest.release(pickRecent(granted, random)), random);
@@ -163,7 +163,7 @@ public final class StrongWorkload {
         clients.call(key, request, clients.randomBehavior(random), random, result -> {
             if (result instanceof StrongResult.Applied applied
                     && request.command().kind() == Kind.PUT) {
-                versions.computeIfAbsent(key, unused -> new ArrayList<>()).add(applied.dot());
+                versions.computeIfAbsent(key, _ -> new ArrayList<>()).add(applied.dot());
             }
             if (result instanceof StrongResult.Refused refused && refused.reason() == StrongResult.Refusal.FENCED) {
                 clients.count(CoverageEvent.WRITE_FENCED);

@@ -28,7 +28,7 @@ final class ClientContexts {
     }
 
     private void remember(Key key, CausalContext context) {
-        List<CausalContext> contexts = recent.computeIfAbsent(key, unused -> new ArrayList<>());
+        List<CausalContext> contexts = recent.computeIfAbsent(key, _ -> new ArrayList<>());
         if (contexts.size() == MAX_RECENT_CONTEXTS) {
             contexts.remove(0);
         }

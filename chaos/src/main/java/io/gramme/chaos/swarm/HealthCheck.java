@@ -68,7 +68,7 @@ final class HealthCheck {
         Map<String, Fault> faults = new TreeMap<>();
         Fault fault = randomFault(random);
         for (int count = 1 + random.nextInt(members.size()); count > 0; count--) {
-            int machine = members.remove(random.nextInt(members.size()));
+            int machine = members.remove(/* index */ random.nextInt(members.size()));
             inject(fault, machine);
             faults.put(cluster.machine(machine).name(), fault);
             fault = random.nextInt(3) == 0 ? randomFault(random) : fault;

@@ -86,7 +86,7 @@ final class LivenessCheck {
         Map<String, List<Integer>> machinesByRegion = new LinkedHashMap<>();
         servingMembers(cluster)
                 .forEach(machine -> machinesByRegion
-                        .computeIfAbsent(cluster.node(machine).region(), unused -> new ArrayList<>())
+                        .computeIfAbsent(cluster.node(machine).region(), _ -> new ArrayList<>())
                         .add(machine));
         List<Probe> probes = new ArrayList<>();
         for (String bucket : KeySpace.BUCKETS) {

@@ -81,6 +81,7 @@ final class RegionSteps {
     }
 
     /** Stops a member while N changes, so that only some partitions have switched when the operator gives up. */
+    @SuppressWarnings("DistinctVarargsChecker") // each call draws another member
     private void addCancelledChange() {
         int machine = Math.min(randomMember(), randomMember()); // the first regions are the largest
         long atNanos = random.nextInt(4) == 0

@@ -198,7 +198,7 @@ final class RestorePhase {
                 .map(this::memberIndex)
                 .forEach(notIntact::set);
         while (chosen.size() < count && !candidates.isEmpty()) {
-            int machine = candidates.remove(random.nextInt(candidates.size()));
+            int machine = candidates.remove(/* index */ random.nextInt(candidates.size()));
             int index = memberIndex(machine);
             if (IntStream.range(0, cluster.shape().partitions())
                     .allMatch(partition -> Arrays.stream(ring.ownersInAllRegions(partition))

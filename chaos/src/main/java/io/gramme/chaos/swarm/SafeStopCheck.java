@@ -67,7 +67,7 @@ final class SafeStopCheck {
         for (int round = 0; round < MAX_ROUNDS && run.oracle.hasNoProblems(); round++) {
             bystanders.retainAll(LivenessCheck.servingMembers(cluster));
             int victim = round < MAX_ROUNDS / 2 && !bystanders.isEmpty()
-                    ? bystanders.remove(random.nextInt(bystanders.size()))
+                    ? bystanders.remove(/* index */ random.nextInt(bystanders.size()))
                     : anyMember();
             run.enterPhase("stopping " + name(victim) + " with " + faults);
             if (ask(round % 2 == 0 ? victim : anyMember(), victim) == null) {
@@ -108,8 +108,8 @@ final class SafeStopCheck {
 
     private String inject(Fault fault) {
         List<Integer> members = new ArrayList<>(LivenessCheck.servingMembers(cluster));
-        int machine = members.remove(random.nextInt(members.size()));
-        int other = members.isEmpty() ? machine : members.remove(random.nextInt(members.size()));
+        int machine = members.remove(/* index */ random.nextInt(members.size()));
+        int other = members.isEmpty() ? machine : members.remove(/* index */ random.nextInt(members.size()));
         bystanders.removeAll(fault == Fault.TWO_DISKS_LEFT ? members : List.of(machine, other));
         switch (fault) {
             case FULL_DISK -> HealthCheck.fillDisk(cluster.machine(machine));

@@ -62,7 +62,7 @@ final class SettingChanges {
         List<Integer> acceptedBy = new ArrayList<>();
         UnaryOperator<BucketSettings> edit = before -> {
             Change change = randomChange(node, bucket, before, acceptedBy, random);
-            changes.computeIfAbsent(bucket, unused -> new ArrayList<>()).add(change);
+            changes.computeIfAbsent(bucket, _ -> new ArrayList<>()).add(change);
             workload.readCheck().responderTracker().buckets().onChange(bucket, change.after);
             return change.after;
         };

@@ -109,8 +109,11 @@ final class Workload {
         return open;
     }
 
-    /** One client operation with its client and key. */
-    /** @param namesQuorums whether it overrides the bucket's quorums, which may need an owner that is dead */
+    /**
+     * One client operation with its client and key.
+     *
+     * @param namesQuorums whether it overrides the bucket's quorums, which may need an owner that is dead
+     */
     private record ClientOperation(Step step, ClientContexts client, Key key, Randomness random, boolean namesQuorums) {
         int machine() {
             return step.machine();

@@ -147,7 +147,7 @@ final class ClusterLink {
         Map<String, List<Member>> remoteRegions = new TreeMap<>();
         for (JsonNode entry : ring.json().path("remoteMembers")) {
             remoteRegions
-                    .computeIfAbsent(entry.path("region").asText(), unused -> new ArrayList<>())
+                    .computeIfAbsent(entry.path("region").asText(), _ -> new ArrayList<>())
                     .add(Member.of(entry));
         }
         cutOffTurn++;

@@ -29,7 +29,7 @@ public final class CliDirectory {
     }
 
     /**
-     * Java 17 reports {@code ?} for a user without a passwd entry; {@code HOME} or the working directory is used then.
+     * Java may report {@code ?} for a user without a passwd entry; {@code HOME} or the working directory is used then.
      */
     static Path home(String homeProperty, @Nullable String homeVariable) {
         if (!homeProperty.equals("?")) {

@@ -76,7 +76,7 @@ public final class BulkWriter<T> implements AutoCloseable {
         while (running.size() >= maxRunning || (!running.isEmpty() && runningBytes + bytes > MAX_RUNNING_BYTES)) {
             awaitOldest();
         }
-        Batch batch = unsent.computeIfAbsent(owner, unused -> new Batch());
+        Batch batch = unsent.computeIfAbsent(owner, _ -> new Batch());
         batch.changes.add(change);
         batch.bytes += bytes;
         unsentBytes += bytes;

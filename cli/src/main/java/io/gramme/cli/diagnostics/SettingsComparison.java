@@ -84,7 +84,7 @@ final class SettingsComparison {
         values.forEach((node, ofNode) -> {
             if (ofNode.containsKey(key) || key.startsWith(TOKEN)) {
                 Value value = ofNode.getOrDefault(key, ABSENT);
-                variants.merge(value.identity, value.text + " on " + node, (earlier, unused) -> earlier + ", " + node);
+                variants.merge(value.identity, value.text + " on " + node, (earlier, _) -> earlier + ", " + node);
             }
         });
         return List.copyOf(variants.values());

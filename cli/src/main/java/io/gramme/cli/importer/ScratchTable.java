@@ -99,8 +99,7 @@ public final class ScratchTable implements Closeable {
 
         void add(byte[][] fields) throws IOException {
             KeyId key = new KeyId(fields[0], fields[1], fields[2].length == 0 ? null : fields[2], fields[3][1] == 1);
-            byte[] replaced =
-                    rows.computeIfAbsent(key, unused -> new TreeMap<>()).put((int) fields[3][0], fields[4]);
+            byte[] replaced = rows.computeIfAbsent(key, _ -> new TreeMap<>()).put((int) fields[3][0], fields[4]);
             if (replaced != null) {
                 onReplaced.accept(replaced);
             }

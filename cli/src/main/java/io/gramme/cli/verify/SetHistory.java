@@ -38,7 +38,7 @@ final class SetHistory {
     private record Read(Set<String> elements, boolean fromAllOwners) {}
 
     synchronized void onWritten(String key, String element, WriteOutcome outcome, long nowNanos) {
-        writes.computeIfAbsent(key, unused -> new LinkedHashMap<>()).put(element, new Write(outcome, nowNanos));
+        writes.computeIfAbsent(key, _ -> new LinkedHashMap<>()).put(element, new Write(outcome, nowNanos));
     }
 
     /** Records a final read in place of the previous one. */

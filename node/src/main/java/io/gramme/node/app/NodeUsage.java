@@ -183,7 +183,7 @@ final class NodeUsage implements UsageRoutes.Source {
 
     private BackupStatus.Alarm warning(String reason, String text, String remedy) {
         long sinceMillis = warnedSinceMillis.computeIfAbsent(
-                reason, unused -> node.ports().clock().wallMillis());
+                reason, _ -> node.ports().clock().wallMillis());
         return new BackupStatus.Alarm(reason, sinceMillis, text, remedy);
     }
 }

@@ -193,7 +193,7 @@ final class KeyFields {
         for (Class<?> current = type; current != null; current = current.getSuperclass()) {
             Arrays.stream(current.getDeclaredFields())
                     .filter(field -> !Modifier.isStatic(field.getModifiers()))
-                    .sorted(Comparator.comparing((Field field) -> components.indexOf(field.getName()))
+                    .sorted(Comparator.comparingInt((Field field) -> components.indexOf(field.getName()))
                             .thenComparing(Field::getName))
                     .forEach(fields::add);
         }

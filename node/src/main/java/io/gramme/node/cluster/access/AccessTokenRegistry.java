@@ -205,7 +205,7 @@ public final class AccessTokenRegistry implements AccessTokenEditor {
         return Stream.concat(fromConfig, created)
                 .sorted(Comparator.comparing(
                                 (ListedToken listed) -> listed.spec().name())
-                        .thenComparing(ListedToken::createdMillis))
+                        .thenComparingLong(ListedToken::createdMillis))
                 .toList();
     }
 

@@ -58,7 +58,7 @@ final class AccessTokenRules implements MetadataMap.Rules<AccessTokenHash, Acces
         }
         SortedMap<AccessTokenHash, AccessTokenEntry> retained = new TreeMap<>(entries);
         entries.entrySet().stream()
-                .sorted(Comparator.comparing((Map.Entry<AccessTokenHash, AccessTokenEntry> candidate) ->
+                .sorted(Comparator.comparingLong((Map.Entry<AccessTokenHash, AccessTokenEntry> candidate) ->
                                 retentionPriority(candidate.getValue(), nowMillis))
                         .thenComparing(Map.Entry::getKey))
                 .limit(excess)

@@ -61,7 +61,7 @@ final class SpareForecast {
     private static Map<Edit.Replace, PlanDraft> plan(
             Ring ring, Set<Edit.Replace> edits, Map<Edit.Replace, PlanDraft> known) {
         Map<Edit.Replace, PlanDraft> drafts = new HashMap<>(known);
-        edits.forEach(edit -> drafts.computeIfAbsent(edit, unused -> PlanDraft.of(ring, List.of(edit))));
+        edits.forEach(edit -> drafts.computeIfAbsent(edit, _ -> PlanDraft.of(ring, List.of(edit))));
         return drafts;
     }
 

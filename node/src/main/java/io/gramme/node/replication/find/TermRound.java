@@ -116,7 +116,7 @@ final class TermRound {
     }
 
     private void onResponse(Integer node, BitSet requested, BitSet scanned) {
-        pendingNodes.remove(node);
+        pendingNodes.remove(/* element */ node);
         coverage.onResponse(requested, scanned);
         advance();
     }

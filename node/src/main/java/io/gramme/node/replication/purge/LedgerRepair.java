@@ -44,7 +44,7 @@ final class LedgerRepair {
 
     void onUnreadable(Key key, int partition) {
         boolean isFirst = !damaged.containsKey(partition);
-        Set<Key> keys = damaged.computeIfAbsent(partition, unused -> new LinkedHashSet<>());
+        Set<Key> keys = damaged.computeIfAbsent(partition, _ -> new LinkedHashSet<>());
         if (isFirst) {
             ports.timers().schedule(BATCH_DELAY_MILLIS, () -> repair(partition, keys));
         }

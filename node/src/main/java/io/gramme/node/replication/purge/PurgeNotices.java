@@ -58,7 +58,7 @@ final class PurgeNotices {
             return;
         }
         int partition = ring.partition(key);
-        Set<Key> keys = pending.computeIfAbsent(partition, unused -> new LinkedHashSet<>());
+        Set<Key> keys = pending.computeIfAbsent(partition, _ -> new LinkedHashSet<>());
         if (keys.isEmpty()) {
             ports.timers().schedule(BATCH_DELAY_MILLIS, () -> flush(partition));
         }

@@ -249,7 +249,7 @@ final class FormerOwnerCleanup {
     }
 
     private Pushes pushesOf(Source source) {
-        return pushes.computeIfAbsent(source, unused -> new Pushes(new HashSet<>(), new HashSet<>()));
+        return pushes.computeIfAbsent(source, _ -> new Pushes(new HashSet<>(), new HashSet<>()));
     }
 
     /** Starts the next push, or returns whether every live owner has had one and a majority has all records. */

@@ -150,7 +150,7 @@ final class SwitchProposer {
             if (!down) {
                 downSinceMillis.remove(node);
             }
-            long sinceMillis = down ? downSinceMillis.computeIfAbsent(node, unused -> nowMillis) : nowMillis;
+            long sinceMillis = down ? downSinceMillis.computeIfAbsent(node, _ -> nowMillis) : nowMillis;
             if (settled || ring.isLost(node) || nowMillis - sinceMillis >= GRACE_PERIOD_MILLIS) {
                 toRetire.add(node);
             }

@@ -46,7 +46,7 @@ final class PushConfirmations {
     }
 
     void add(int partition, Responder responder) {
-        List<Responder> requests = waiting.computeIfAbsent(partition, unused -> new ArrayList<>());
+        List<Responder> requests = waiting.computeIfAbsent(partition, _ -> new ArrayList<>());
         if (requests.size() >= MAX_WAITING) {
             responder.refuse(new NotServed(Refusal.Reason.BUSY));
             return;
@@ -111,7 +111,7 @@ final class PushConfirmations {
         private void exchange(Integer owner) {
             antiEntropy.exchange(partition, owner, Task.REPAIR, result -> {
                 if (result.complete()) {
-                    unconfirmed.remove(owner);
+                    unconfirmed.remove(/* element */ owner);
                     exchangesNeeded--;
                 } else {
                     attempts++;

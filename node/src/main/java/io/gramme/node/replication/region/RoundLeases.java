@@ -32,7 +32,7 @@ final class RoundLeases {
     }
 
     void release(int partition, int node) {
-        leases.computeIfPresent(partition, (unused, lease) -> lease.node == node ? null : lease);
+        leases.computeIfPresent(partition, (_, lease) -> lease.node == node ? null : lease);
     }
 
     void clear() {

@@ -43,11 +43,11 @@ final class ActivePeerExchanges {
     /** Records another request from the peer. */
     void onRequest(int partition, int peer, long nowNanos) {
         exchanges.computeIfPresent(
-                partition, (unused, exchange) -> exchange.peer == peer ? new ActiveExchange(peer, nowNanos) : exchange);
+                partition, (_, exchange) -> exchange.peer == peer ? new ActiveExchange(peer, nowNanos) : exchange);
     }
 
     /** Records that the peer's tree equals this node's. */
     void onTreesEqual(int partition, int peer) {
-        exchanges.computeIfPresent(partition, (unused, exchange) -> exchange.peer == peer ? null : exchange);
+        exchanges.computeIfPresent(partition, (_, exchange) -> exchange.peer == peer ? null : exchange);
     }
 }

@@ -280,7 +280,7 @@ public final class AntiEntropy {
     private void tick() {
         if (!ticking && !paused && localReplica != null) {
             ticking = true;
-            Timers.Timer unused = ports.timers().schedule(TICK_MILLIS, () -> {
+            Timers.Timer _ = ports.timers().schedule(TICK_MILLIS, () -> {
                 ticking = false;
                 startScheduled();
                 tick();

@@ -174,7 +174,7 @@ final class RegionRestore {
     private Check copyLedgerAndHorizon(LedgerCopier ledgers, Ring ring, int owner) {
         Check ledger = (partition, onEnd) -> ledgers.start(partition, owner, onEnd);
         Check horizon =
-                (partition, onEnd) -> requestReports(ring, partition, IntStream.of(owner), unused -> false, reports -> {
+                (partition, onEnd) -> requestReports(ring, partition, IntStream.of(owner), _ -> false, reports -> {
                     if (reports.isEmpty()) {
                         onEnd.accept(false);
                     } else {

@@ -207,8 +207,7 @@ public final class ShardTrust implements ReplicaTrust {
      *     restarted
      */
     public void checkRetired(RecordStore records, int partition, Consumer<Boolean> onEnd) {
-        purgeCheck(new KeySpaceRecords(records, KeySpace.RETIRED), unused -> null)
-                .start(partition, onEnd);
+        purgeCheck(new KeySpaceRecords(records, KeySpace.RETIRED), _ -> null).start(partition, onEnd);
     }
 
     /**

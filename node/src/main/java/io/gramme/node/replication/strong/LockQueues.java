@@ -65,7 +65,7 @@ final class LockQueues {
         if (waiters >= MAX_WAITERS && !queueOf(key).containsKey(ticket)) {
             return new QueuePlace(NO_TICKET, true);
         }
-        NavigableMap<Long, Place> queue = queues.computeIfAbsent(key, unused -> new TreeMap<>());
+        NavigableMap<Long, Place> queue = queues.computeIfAbsent(key, _ -> new TreeMap<>());
         waiters += queue.put(ticket, new Place(node, nowMillis + PLACE_MILLIS, false)) == null ? 1 : 0;
         return new QueuePlace(ticket, queue.firstKey() == ticket);
     }

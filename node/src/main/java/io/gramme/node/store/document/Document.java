@@ -61,7 +61,7 @@ final class Document {
             boolean live = sibling.content().isLiveAt(nowMillis);
             if (path != null && live && doubledPatches.isRemoved(sibling)) {
                 hiddenEntries
-                        .computeIfAbsent(root.at(path), unused -> new ArrayList<>())
+                        .computeIfAbsent(root.at(path), _ -> new ArrayList<>())
                         .add(sibling);
             } else if (path != null && (live || sibling.content().tombstone())) {
                 root.at(path).entries.add(sibling);

@@ -71,7 +71,7 @@ final class DoubledPatches {
         for (Sibling receipt : receipts) {
             PatchTag tag = PatchReceipts.of(receipt).tag();
             if (tag != null) {
-                List<Sibling> copies = byIdentity.computeIfAbsent(identity.apply(tag), unused -> new ArrayList<>(1));
+                List<Sibling> copies = byIdentity.computeIfAbsent(identity.apply(tag), _ -> new ArrayList<>(1));
                 copies.add(receipt);
                 if (copies.size() == 2) {
                     groups.add(copies);
@@ -87,8 +87,7 @@ final class DoubledPatches {
         for (Sibling sibling : record.siblings()) {
             storedDots.add(sibling.dot());
             if (sibling.entry() instanceof Share share) {
-                shares.computeIfAbsent(share.path(), unused -> new ArrayList<>())
-                        .add(sibling);
+                shares.computeIfAbsent(share.path(), _ -> new ArrayList<>()).add(sibling);
             }
         }
         List<List<Sibling>> identicalGroups = new ArrayList<>();
@@ -143,7 +142,7 @@ final class DoubledPatches {
             long counter = copy.dot().counter();
             for (Increment increment : PatchReceipts.of(copy).increments()) {
                 positions
-                        .computeIfAbsent(increment, unused -> new ArrayList<>())
+                        .computeIfAbsent(increment, _ -> new ArrayList<>())
                         .add(new Dot(copy.dot().actor(), counter++));
             }
         }

@@ -74,7 +74,7 @@ final class Field {
         if (members == null) {
             members = new TreeMap<>();
         }
-        return members.computeIfAbsent(name, unused -> new Field());
+        return members.computeIfAbsent(name, _ -> new Field());
     }
 
     Field at(List<String> path) {

@@ -50,7 +50,7 @@ public final class Folding {
         for (Sibling sibling : document.fieldEntries()) {
             if (sibling.entry() instanceof Share share) {
                 Counter counter = new Counter(share.path(), sibling.content().expiryMillis());
-                shares.computeIfAbsent(counter, unused -> new ArrayList<>()).add(sibling);
+                shares.computeIfAbsent(counter, _ -> new ArrayList<>()).add(sibling);
             } else if (!document.convertedRegisterCounts.containsKey(sibling.dot())) {
                 retained.add(sibling);
             }
@@ -82,7 +82,7 @@ public final class Folding {
             DocumentEntry entry = sibling.entry();
             if (entry instanceof Share share && document.isClosed(sibling, share)) {
                 sink.varint(share.revision()).fixed64(document.netTotal(sibling, share));
-                addGroup(sibling, expiriesByCounter.computeIfAbsent(share.path(), unused -> new ArrayList<>()), sink);
+                addGroup(sibling, expiriesByCounter.computeIfAbsent(share.path(), _ -> new ArrayList<>()), sink);
             } else if (document.doubledPatches.isDoubled(sibling) || document.doubledPatches.isRemoved(sibling)) {
                 sink.fixed8(0);
             } else if (!(entry instanceof Reset

@@ -98,7 +98,7 @@ final class OverwriteCycles {
                 if (copy == null) {
                     newestVisible.merge(Removals.subjectOf(sibling.entry()), sibling.hlc(), Math::max);
                 } else {
-                    hidden.computeIfAbsent(Removals.subjectsOf(sibling.entry()), unused -> new ArrayList<>())
+                    hidden.computeIfAbsent(Removals.subjectsOf(sibling.entry()), _ -> new ArrayList<>())
                             .add(copy);
                 }
             }

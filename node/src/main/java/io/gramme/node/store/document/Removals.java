@@ -97,7 +97,7 @@ final class Removals {
         if (hasUnseenWrites(edit.context(), receipts)) {
             // Those writes may have replaced what the context saw, and another copy of that can still arrive.
             namedSubjects(edit.patch()).stream()
-                    .takeWhile(unused -> subjects.size() < MAX_SUBJECTS)
+                    .takeWhile(_ -> subjects.size() < MAX_SUBJECTS)
                     .forEach(subjects::add);
         }
         List<Dot> seen = subjects.isEmpty() ? List.of() : newestWrites(receipts, edit.context());

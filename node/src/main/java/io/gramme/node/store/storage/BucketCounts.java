@@ -85,7 +85,7 @@ public final class BucketCounts {
     private Cell add(byte[] name) {
         return isOverflowing() || cells.size() >= MAX_NAMES
                 ? others
-                : cells.computeIfAbsent(ByteBuffer.wrap(name), unused -> new Cell(name));
+                : cells.computeIfAbsent(ByteBuffer.wrap(name), _ -> new Cell(name));
     }
 
     /** Whether some buckets count only as {@link #OTHERS}. */

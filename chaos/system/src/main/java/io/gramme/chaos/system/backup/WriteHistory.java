@@ -28,7 +28,7 @@ final class WriteHistory {
 
     /** Adds a write that was sent after the key's previous one had ended. */
     synchronized void add(String key, Write write) {
-        writesByKey.computeIfAbsent(key, unused -> new ArrayList<>()).add(write);
+        writesByKey.computeIfAbsent(key, _ -> new ArrayList<>()).add(write);
     }
 
     /** Adds a command that has changed the whole bucket to the given state. */

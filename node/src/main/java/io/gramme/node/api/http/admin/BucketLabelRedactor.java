@@ -30,7 +30,7 @@ final class BucketLabelRedactor {
                 int lastSpace = line.lastIndexOf(' ');
                 String series =
                         BUCKET_LABEL.matcher(line.substring(0, lastSpace)).replaceFirst(MERGED_LABEL);
-                values.computeIfAbsent(series, unused -> new ArrayList<>()).add(line.substring(lastSpace + 1));
+                values.computeIfAbsent(series, _ -> new ArrayList<>()).add(line.substring(lastSpace + 1));
             } else {
                 values.put(line, List.of());
             }

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Queries the kernel to find which parts of a file are in the page cache. Java 17 has no non-blocking file read, but
+ * Queries the kernel to find which parts of a file are in the page cache. Java has no non-blocking file read, but
  * {@link MappedByteBuffer#isLoaded} calls {@code mincore}. The file is mapped for this check only and is never read
  * through the mapping, so it takes no memory and a bad sector cannot crash the process. Thread-safe.
  */

@@ -8,9 +8,9 @@ import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 
 /**
- * Unmaps a mapped buffer immediately. Java 17 has no supported way to do this, and waiting for the garbage collector
- * keeps deleted sorted runs on disk for hours. The usual workaround is {@code Unsafe.invokeCleaner} in
- * {@code jdk.unsupported}, called by reflection to avoid compiler warnings. A read after unmapping crashes the process,
+ * Unmaps a mapped buffer immediately, because waiting for the garbage collector keeps deleted sorted runs on disk for
+ * hours. Closing a shared {@code Arena} would involve every thread of the JVM, so this uses
+ * {@code Unsafe.invokeCleaner}, by reflection to avoid compiler warnings. A read after unmapping crashes the process,
  * so callers must count references.
  */
 final class Unmapper {

@@ -58,6 +58,7 @@ public final class EventLoop implements SerialExecutor, Timers {
 
     /** Callable from any thread, but the returned handle is confined to the loop. */
     @Override
+    @SuppressWarnings("ReferenceEquality") // each loop has one context object
     public Timer schedule(long delayMillis, Runnable task) {
         if (delayMillis < 0) {
             throw new IllegalArgumentException("delay of " + delayMillis + " ms");

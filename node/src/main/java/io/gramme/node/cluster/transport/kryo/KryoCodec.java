@@ -42,7 +42,7 @@ public final class KryoCodec implements MessageCodec {
 
     private static Output newOutput() {
         return new Output(INITIAL_BYTES, WireLimits.MAX_MESSAGE_BYTES) {
-            /** Grows once for a large array. Kryo would double its buffer until the array fits. */
+            // Grows once for a large array. Kryo would double its buffer until the array fits.
             @Override
             public void writeBytes(byte[] bytes, int offset, int count) {
                 if (count > capacity) {

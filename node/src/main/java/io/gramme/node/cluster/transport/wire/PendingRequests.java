@@ -182,6 +182,7 @@ final class PendingRequests {
     }
 
     /** Completes all requests of this owner, in slot order. */
+    @SuppressWarnings("ReferenceEquality") // an owner is identified by its object
     void completeAll(Owner owner, PeerOutcome outcome) {
         for (int slot = 0; slot < usedSlots; slot++) {
             Pending pending = slots[slot];

@@ -187,7 +187,7 @@ public final class OwnerComparison {
     }
 
     private void add(int owner, Key key, KeyRecord record, int bytes) {
-        versions.computeIfAbsent(owner, unused -> new ArrayList<>())
+        versions.computeIfAbsent(owner, _ -> new ArrayList<>())
                 .add(new Notice(key, records().versionHash(record), record.context(), bytes));
     }
 

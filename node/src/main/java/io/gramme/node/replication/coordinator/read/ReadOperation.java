@@ -147,6 +147,7 @@ public final class ReadOperation implements RequestTimer.Timed {
     }
 
     /** @param spareSlots the owners to query only if the others fail, disagree or are late; see {@link SpareOwners} */
+    @SuppressWarnings("ReferenceEquality") // the local query is one of these effects
     public void start(int spareSlots) {
         QuorumResult refusal = core.checkReachable();
         if (refusal != null) {

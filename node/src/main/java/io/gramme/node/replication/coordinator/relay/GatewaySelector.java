@@ -120,6 +120,6 @@ final class GatewaySelector {
     }
 
     private Peer peer(int node) {
-        return peers.computeIfAbsent(node, unused -> new Peer(shard.nowNanos()));
+        return peers.computeIfAbsent(node, _ -> new Peer(shard.nowNanos()));
     }
 }

@@ -107,7 +107,7 @@ public final class Coordinators implements Coordinator {
 
         @Override
         public void subscribe() {
-            onShard(shard, (coordinator, target, unused) -> target.subscribe(), wait, unused -> {});
+            onShard(shard, (coordinator, target, _) -> target.subscribe(), wait, _ -> {});
         }
 
         @Override
@@ -117,7 +117,7 @@ public final class Coordinators implements Coordinator {
 
         @Override
         public void close(boolean hasTurn) {
-            onShard(shard, (coordinator, target, unused) -> target.close(hasTurn), wait, unused -> {});
+            onShard(shard, (coordinator, target, _) -> target.close(hasTurn), wait, _ -> {});
         }
     }
 

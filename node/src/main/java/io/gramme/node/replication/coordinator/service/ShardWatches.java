@@ -158,7 +158,7 @@ public final class ShardWatches {
         }
 
         private void register() {
-            waits.computeIfAbsent(key, unused -> new LinkedHashSet<>()).add(this);
+            waits.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(this);
         }
 
         @Override

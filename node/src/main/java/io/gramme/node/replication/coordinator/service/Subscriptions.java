@@ -21,7 +21,7 @@ final class Subscriptions {
     /** Does nothing at the bound, which leaves the watch to its slow poll. */
     void add(Key key, NodeId node) {
         if (recent.size() < MAX_KEYS || recent.containsKey(key)) {
-            recent.computeIfAbsent(key, unused -> new LinkedHashSet<>()).add(node);
+            recent.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(node);
         }
     }
 

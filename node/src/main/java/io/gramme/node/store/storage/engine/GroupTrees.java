@@ -126,7 +126,7 @@ final class GroupTrees {
     MerkleTrees.CheckResult checkLeaf(int partition, int leaf, IndexGroup index) {
         List<Integer> id = List.of(partition, leaf);
         LeafCheck check =
-                checks.computeIfAbsent(id, unused -> new LeafCheck(IndexKey.leafBound(KeySpace.LIVE, partition, leaf)));
+                checks.computeIfAbsent(id, _ -> new LeafCheck(IndexKey.leafBound(KeySpace.LIVE, partition, leaf)));
         byte[] to = IndexKey.leafBound(KeySpace.LIVE, partition, leaf + 1);
         try (IndexCursor cursor = index.scanWithRemovals(check.position, to, false)) {
             IndexCursor.Step step = cursor.next();

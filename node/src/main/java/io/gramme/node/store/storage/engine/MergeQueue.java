@@ -62,6 +62,6 @@ final class MergeQueue {
         for (long limit = maxSmallEntries; limit < entries; limit *= CLASS_RATIO) {
             sizeClass++;
         }
-        return queuesByClass.computeIfAbsent(sizeClass, unused -> new ArrayDeque<>());
+        return queuesByClass.computeIfAbsent(sizeClass, _ -> new ArrayDeque<>());
     }
 }

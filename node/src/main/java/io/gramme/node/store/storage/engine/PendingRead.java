@@ -134,7 +134,7 @@ final class PendingRead {
     IndexCursor scan(IndexGroup index, byte[] from, byte[] to) {
         ScanProgress progress = hasYielded
                 ? scans.computeIfAbsent(
-                        List.of(ByteBuffer.wrap(from), ByteBuffer.wrap(to)), unused -> new ScanProgress(from, to, true))
+                        List.of(ByteBuffer.wrap(from), ByteBuffer.wrap(to)), _ -> new ScanProgress(from, to, true))
                 : new ScanProgress(from, to, false);
         progress.used = true;
         return progress.open(index, this::onRemoval);

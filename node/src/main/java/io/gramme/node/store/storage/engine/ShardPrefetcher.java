@@ -356,7 +356,7 @@ final class ShardPrefetcher implements Prefetcher, LoadedRanges {
         }
 
         void enqueue() {
-            Deque<KeyTask> queue = waiting.computeIfAbsent(key, unused -> new ArrayDeque<>(2));
+            Deque<KeyTask> queue = waiting.computeIfAbsent(key, _ -> new ArrayDeque<>(2));
             queue.add(this);
             load += weight;
             if (queue.size() == 1) {

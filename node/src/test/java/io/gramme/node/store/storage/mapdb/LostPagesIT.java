@@ -45,6 +45,8 @@ class LostPagesIT {
     private String runScenario(TruncationTime truncationTime, String suffix, int keys) throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-Dsun.misc.unsafe.memory.access=allow",
                         "-XX:-CreateCoredumpOnCrash",
                         "-XX:ErrorFile=" + directory.resolve("error.log"),
                         "-cp",
