@@ -14,6 +14,8 @@ import java.util.zip.ZipException;
 /** Decompresses a file, and fails if it is damaged. The JDK's class alone ends silently at a member's damaged header. */
 final class GzipInput extends GZIPInputStream {
     private final FileChannel file;
+    /** The checksum after the last data. The superclass resets its own when it looks for another member. */
+    private long lastChecksum;
 
     private GzipInput(InputStream stored, FileChannel file) throws IOException {
         super(stored, 1 << 14);
@@ -32,7 +34,9 @@ final class GzipInput extends GZIPInputStream {
     public int read(byte[] bytes, int offset, int length) throws IOException {
         try {
             int count = super.read(bytes, offset, length);
-            if (count < 0 && !endsWithTrailerOfLastMember()) {
+            if (count > 0) {
+                lastChecksum = crc.getValue();
+            } else if (count < 0 && !endsWithTrailerOfLastMember()) {
                 throw damaged();
             }
             return count;
@@ -44,7 +48,8 @@ final class GzipInput extends GZIPInputStream {
     private boolean endsWithTrailerOfLastMember() throws IOException {
         ByteBuffer trailer = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         file.read(trailer, file.size() - Long.BYTES);
-        return trailer.getLong(0) == ((inf.getBytesWritten() << Integer.SIZE) | crc.getValue());
+        long memberBytes = inf.getBytesWritten();
+        return trailer.getLong(0) == (memberBytes == 0 ? 0 : (memberBytes << Integer.SIZE) | lastChecksum);
     }
 
     private static CommandFailure damaged() {

@@ -58,6 +58,14 @@ class CompressedImportIT {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {0, 1, 3})
+    void readsAFileWhoseLastMemberHasRecords(int furtherMembers) throws IOException {
+        Result result = dryRun(write("name\na\nb\n", gzip("c\n"), furtherMembers, new byte[0]));
+        assertThat(result.err()).contains("%1$d of %1$d records".formatted(2 + furtherMembers));
+        assertThat(result.code()).isZero();
+    }
+
+    @ParameterizedTest
     @ValueSource(ints = {4, 12, 20})
     void refusesAFileThatEndsWithinAMember(int lastBytes) throws IOException {
         Result result = dryRun(write("name\n", gzip("a\n"), 1, Arrays.copyOf(gzip("last\n"), lastBytes)));
