@@ -188,6 +188,8 @@ public final class RealNode {
         List<String> command = new ArrayList<>();
         if (distribution == null) {
             command.add(javaExecutable());
+            // As the launcher does. These options also determine how Netty allocates direct memory.
+            command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "-Dsun.misc.unsafe.memory.access=allow"));
             command.addAll(jvmOptions);
             command.addAll(
                     List.of("-cp", ClassPath.ofNode(directory.resolveSibling("lib")), WatchedNode.class.getName()));
