@@ -186,7 +186,7 @@ class LauncherIT {
     @Test
     void leavesTheUsersEnvironmentVariablesUnchanged() throws Exception {
         Path link = Files.createSymbolicLink(dir.resolve("link"), install(dir.resolve("g")));
-        write("the jdk/release", "JAVA_VERSION=\"17\"\n");
+        write("the jdk/release", "JAVA_VERSION=\"25\"\n");
         write("the jdk/bin/java", "#!/bin/sh\nenv\n");
         Map<String, String> environment = new HashMap<>();
         for (String name :
