@@ -3,28 +3,31 @@ package io.gramme.cli.importer;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import java.io.EOFException;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
 /** Decompresses a file, and fails if it is damaged. The JDK's class alone ends silently at a member's damaged header. */
 final class GzipInput extends GZIPInputStream {
-    private final FileChannel file;
-    /** The checksum after the last data. The superclass resets its own when it looks for another member. */
-    private long lastChecksum;
+    private static final int TRAILER_BYTES = 8;
 
-    private GzipInput(InputStream stored, FileChannel file) throws IOException {
+    private final CountingInput stored;
+    private final FileChannel file;
+    /** The position in the file after the bytes that the inflater has received. */
+    private long inflaterPosition;
+
+    private GzipInput(CountingInput stored, FileChannel file) throws IOException {
         super(stored, 1 << 14);
+        this.stored = stored;
         this.file = file;
     }
 
     static InputStream open(InputStream stored, FileChannel file) throws IOException {
         try {
-            return new GzipInput(stored, file);
+            return new GzipInput(new CountingInput(stored), file);
         } catch (ZipException | EOFException invalid) {
             throw damaged();
         }
@@ -34,9 +37,7 @@ final class GzipInput extends GZIPInputStream {
     public int read(byte[] bytes, int offset, int length) throws IOException {
         try {
             int count = super.read(bytes, offset, length);
-            if (count > 0) {
-                lastChecksum = crc.getValue();
-            } else if (count < 0 && !endsWithTrailerOfLastMember()) {
+            if (count < 0 && !endsWithTrailerOfLastMember()) {
                 throw damaged();
             }
             return count;
@@ -45,15 +46,40 @@ final class GzipInput extends GZIPInputStream {
         }
     }
 
+    @Override
+    protected void fill() throws IOException {
+        super.fill();
+        inflaterPosition = stored.count;
+    }
+
     private boolean endsWithTrailerOfLastMember() throws IOException {
-        ByteBuffer trailer = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        file.read(trailer, file.size() - Long.BYTES);
-        long memberBytes = inf.getBytesWritten();
-        return trailer.getLong(0) == (memberBytes == 0 ? 0 : (memberBytes << Integer.SIZE) | lastChecksum);
+        return inflaterPosition - inf.getRemaining() + TRAILER_BYTES == file.size();
     }
 
     private static CommandFailure damaged() {
         return new CommandFailure(
                 ExitCodes.ERROR, "the compressed input is damaged or incomplete", "copy or download the file again");
+    }
+
+    private static final class CountingInput extends FilterInputStream {
+        private long count;
+
+        CountingInput(InputStream in) {
+            super(in);
+        }
+
+        @Override
+        public int read() throws IOException {
+            int value = super.read();
+            count += value < 0 ? 0 : 1;
+            return value;
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+            int readBytes = super.read(bytes, offset, length);
+            count += Math.max(0, readBytes);
+            return readBytes;
+        }
     }
 }

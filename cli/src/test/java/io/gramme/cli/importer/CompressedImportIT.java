@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
@@ -69,6 +70,19 @@ class CompressedImportIT {
     @ValueSource(ints = {4, 12, 20})
     void refusesAFileThatEndsWithinAMember(int lastBytes) throws IOException {
         Result result = dryRun(write("name\n", gzip("a\n"), 1, Arrays.copyOf(gzip("last\n"), lastBytes)));
+        assertThat(result.err()).contains("damaged or incomplete");
+        assertThat(result.code()).isEqualTo(ExitCodes.ERROR);
+    }
+
+    /** The last member has the same trailer as the one before the damage, as in concatenated files of bgzip. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a\n"})
+    void refusesADamagedHeaderBetweenEqualMembers(String text) throws IOException {
+        byte[] damaged = gzip("lost\n");
+        damaged[0] = 'X';
+        Path file = write("name\nfirst\n", gzip(text), 1, damaged);
+        Files.write(file, gzip(text), StandardOpenOption.APPEND);
+        Result result = dryRun(file);
         assertThat(result.err()).contains("damaged or incomplete");
         assertThat(result.code()).isEqualTo(ExitCodes.ERROR);
     }
