@@ -181,6 +181,22 @@ def test_model_that_would_change_is_refused(kind, hint, value, message):
         gramme.model_codec(model).encode(model(field=value))
 
 
+def test_names_that_collide_inside_a_frozendict_are_refused():
+    with pytest.raises(ValueError, match="same name in JSON"):
+        gramme.JSON.encode([frozendict(x=frozendict({1: "a", "1": "b"}))])
+
+
+type Tags = list[str]
+
+
+@pytest.mark.parametrize(("hint", "value"), [(Tags, ["a"]), (frozendict[int, Decimal], frozendict({1: Decimal(2)}))])
+def test_dataclass_restores_a_type_alias_and_a_frozendict(hint, value):
+    model = model_of("dataclass", hint)
+    codec = gramme.model_codec(model)
+    read = codec.decode(codec.encode(model(field=value))).field
+    assert (read, type(read)) == (value, type(value))
+
+
 def test_dataclass_reads_what_other_languages_write():
     @dataclass
     class Payment:

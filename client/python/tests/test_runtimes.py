@@ -191,6 +191,22 @@ def test_presents_its_certificate(node, kind, tmp_path):
 
 
 @both_modes
+def test_trusts_only_the_given_authority_although_it_declares_no_key_usage(node, kind, tmp_path):
+    for name in ("ca", "other"):
+        command = f"openssl req -x509 -newkey rsa:2048 -nodes -keyout {name}.key -out {name}.crt -subj /CN={name}"
+        subprocess.run(command.split(), cwd=tmp_path, check=True, capture_output=True)
+    authority = trustme.CA.from_pem((tmp_path / "ca.crt").read_bytes(), (tmp_path / "ca.key").read_bytes())
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    authority.issue_cert("127.0.0.1").configure_cert(context)
+    node.socket = context.wrap_socket(node.socket, server_side=True)
+    with pytest.raises(gramme.TransportError, match="CERTIFICATE_VERIFY_FAILED"):
+        finish(node.client(kind, ca=tmp_path / "other.crt", max_attempts=1).bucket("b").get("k"))
+    db = node.client(kind, ca=tmp_path / "ca.crt")
+    assert finish(db.bucket("b").get("k"))
+    finish(db.close())
+
+
+@both_modes
 def test_closed_client_sends_nothing(node, kind):
     db = node.client(kind)
     finish(db.close())

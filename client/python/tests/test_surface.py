@@ -35,6 +35,13 @@ def test_mocks_of_asyncio_methods_are_awaited_and_check_their_arguments(spec):
         asyncio.run(bucket.put("k"))
 
 
+@pytest.mark.parametrize("kind", [mock.Mock, mock.MagicMock, mock.AsyncMock])
+def test_mocks_with_the_spec_of_an_asyncio_class_are_awaited(kind):
+    bucket = kind(spec=gramme.AsyncBucket)
+    asyncio.run(bucket.get("k"))
+    bucket.get.assert_awaited_once_with("k")
+
+
 def test_asyncio_put_stores_the_value_as_it_was_at_the_call(node):
     async def main():
         async with node.client(gramme.AsyncClient) as db:

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import json
 import re
+from collections.abc import Mapping
 from typing import Any
 
 _ENCODER = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"))
 _SURROGATE_PAIR = re.compile("[\ud800-\udbff][\udc00-\udfff]")
-_CONTAINERS = (dict, list, tuple)
+DICTS = (dict, frozendict)
+_CONTAINERS = (*DICTS, list, tuple)
 
 
 def dump_json(value: Any) -> bytes:
@@ -25,7 +27,7 @@ def dump_json(value: Any) -> bytes:
 
 
 def _check_names(container: Any) -> None:
-    if isinstance(container, dict):
+    if isinstance(container, DICTS):
         for name in container:
             if type(name) is not str:
                 text_names(container)
@@ -40,7 +42,7 @@ def json_name(name: Any) -> str:
     return name if type(name) is str else next(iter(json.loads(_ENCODER.encode({name: 0}))))
 
 
-def text_names(members: dict[Any, Any]) -> dict[str, Any]:
+def text_names(members: Mapping[Any, Any]) -> dict[str, Any]:
     """Converts the names to text as `json` does, but refuses those that then collide."""
     originals: dict[str, Any] = {}
     for name in members:
@@ -66,7 +68,7 @@ class ExactJson:
         return json.loads(data, parse_float=self._parse_number)
 
     def dump(self, value: Any) -> bytes:
-        if self._originals and isinstance(value, dict):
+        if self._originals and isinstance(value, DICTS):
             members = text_names(value).items()
             return b"{%b}" % b",".join(dump_json(name) + b":" + self.dump(each) for name, each in members)
         if self._originals and isinstance(value, (list, tuple)):

@@ -13,12 +13,12 @@ from datetime import date, datetime, time, timezone
 from decimal import Decimal
 from enum import Enum
 from types import UnionType
-from typing import Any, Literal, Union, get_args, get_origin, get_type_hints
+from typing import Any, Literal, TypeAliasType, Union, get_args, get_origin, get_type_hints
 from uuid import UUID
 
 from ._aliases import read_names, with_read_names
 from ._codecs import JSON, Codec, V
-from ._json import ExactJson, dump_json, text_names
+from ._json import DICTS, ExactJson, dump_json, text_names
 
 _TIMES = (datetime, date, time)
 _COLLECTIONS = (list, tuple, set, frozenset)
@@ -158,6 +158,8 @@ def _build(hint: Any, value: Any, exact: ExactJson, place: str) -> Any:
     kind, arguments = get_origin(hint) or hint, get_args(hint)
     if hasattr(hint, "__supertype__"):
         return _build(hint.__supertype__, value, exact, place)
+    if isinstance(hint, TypeAliasType):
+        return _build(hint.__value__, value, exact, place)
     if kind in (Union, UnionType):
         for alternative in sorted(arguments, key=lambda each: each is not type(value)):
             with suppress(ValueError):
@@ -169,12 +171,12 @@ def _build(hint: Any, value: Any, exact: ExactJson, place: str) -> Any:
         hints = arguments if is_fixed else (arguments[:1] or (Any,)) * len(value)
         if len(hints) == len(value):
             return kind(_build(hints[at], each, exact, f"{place}.{at}") for at, each in enumerate(value))
-    elif kind is dict and isinstance(value, dict):
+    elif kind in DICTS and isinstance(value, dict):
         of_names, of_values = arguments or (Any, Any)
-        return {
-            _build_name(of_names, name, exact, place): _build(of_values, each, exact, f"{place}.{name}")
+        return kind(
+            (_build_name(of_names, name, exact, place), _build(of_values, each, exact, f"{place}.{name}"))
             for name, each in value.items()
-        }
+        )
     else:
         with suppress(ValueError, ArithmeticError):
             return _build_scalar(kind, arguments, value, exact)

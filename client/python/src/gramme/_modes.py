@@ -68,6 +68,8 @@ def _derive(owner: type[Bound[Any]], definition: Any) -> Any:
     element = definition.__annotations__["return"].partition("[")[2][:-1]
     result = (form.asyncio_type if owner._is_asyncio else form.blocking_type).format(element)
     functools.update_wrapper(method, definition, updated=())
+    # Mocks would follow this link, and take the method for a generator.
+    del vars(method)["__wrapped__"]
     method.__qualname__ = f"{owner.__name__}.{method.__name__}"
     method.__annotations__ = {**definition.__annotations__, "return": result}
     vars(method)["__signature__"] = inspect.signature(definition).replace(return_annotation=result)

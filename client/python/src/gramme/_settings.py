@@ -138,6 +138,9 @@ def _tls_context(options: Options) -> ssl.SSLContext:
         context = ssl.create_default_context(cadata=re.sub(r"[^\0-~]", "", _read_text(ca)) or " " if ca else None)
     except (OSError, ValueError) as error:
         raise ValueError(f"cannot load the certificate authority from {ca}: {error}") from None
+    if ca:
+        # A private authority often lacks the extensions that this flag demands, and the other clients accept it.
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     try:
         if cert:
             context.load_cert_chain(cert, key or None, password="")

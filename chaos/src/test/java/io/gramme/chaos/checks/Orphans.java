@@ -33,7 +33,7 @@ final class Orphans {
     /** The files that other languages' test runners find, by the words that start them. */
     private static final Map<String, String> OTHER_RUNNERS = Map.of(
             "pyproject.toml tests \"$example\"", "(client/python/tests|examples/fastapi)/test_\\w+\\.py",
-            "tests/django_suite.py", "client/python/tests/django_(suite|sessions)\\.py",
+            "-m django_suite", "client/python/tests/django_(suite|sessions)\\.py",
             "node --test test/*.test.js", "client/typescript/test/[^/]+\\.test\\.js",
             "test/keyv.spec.js", "client/typescript/test/keyv\\.spec\\.js",
             "node --test ./*.test.js", "build/console/[^/]+\\.test\\.js",
