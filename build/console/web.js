@@ -114,7 +114,11 @@ async function embeds(page, tag, url) {
   return tag === "iframe" ? (await page.frames()[1].content()).includes(">private<") : loaded;
 }
 
-/** @param {import("playwright-core").Page} page @param {string} url @param {RequestInit} [options] */
+/**
+ * @param {import("playwright-core").Page} page
+ * @param {string} url
+ * @param {Omit<RequestInit, "body" | "signal"> & {body?: string}} [options]
+ */
 const fetchIn = (page, url, options = {}) =>
   page.evaluate(
     async (request) => {
