@@ -143,7 +143,7 @@ async function tryForeignPages(origins) {
     results[`image from ${node}`] = await embeds(page, "img", `${node}/v1/kv/web/image`);
     results[`frame from ${node}`] = await embeds(page, "iframe", `${node}/v1/kv/web/secret`);
   }
-  /** @type {RequestInit} */
+  /** @type {Pick<RequestInit, "referrerPolicy" | "headers">} */
   const disguise = {referrerPolicy: "no-referrer", headers: {"Accept-Language": "", "User-Agent": "curl/8"}};
   for (const [port, own] of Object.entries(rebound)) {
     results[`rebound read, ${port}`] = (await fetchIn(own, "/v1/kv/web/secret")).text === "private";
