@@ -26,7 +26,7 @@ public final class ChannelStream extends InputStream {
         this.onProgress = onProgress;
     }
 
-    /** Java's gzip reader continues with a file's next member only if this is positive. */
+    /** Exact up to 2 GiB, so that an import can check that a gzip file was read to its end. */
     @Override
     public int available() {
         return (int) Math.min(size - position, Integer.MAX_VALUE);

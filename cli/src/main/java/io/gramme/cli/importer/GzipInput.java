@@ -3,10 +3,8 @@ package io.gramme.cli.importer;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import java.io.EOFException;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
@@ -14,20 +12,17 @@ import java.util.zip.ZipException;
 final class GzipInput extends GZIPInputStream {
     private static final int TRAILER_BYTES = 8;
 
-    private final CountingInput stored;
-    private final FileChannel file;
-    /** The position in the file after the bytes that the inflater has received. */
-    private long inflaterPosition;
+    /** The bytes of the file that follow those which the inflater has received. */
+    private long unreadBytes;
 
-    private GzipInput(CountingInput stored, FileChannel file) throws IOException {
+    private GzipInput(InputStream stored) throws IOException {
         super(stored, 1 << 14);
-        this.stored = stored;
-        this.file = file;
     }
 
-    static InputStream open(InputStream stored, FileChannel file) throws IOException {
+    /** @param stored a stream whose {@code available} returns its remaining bytes, as that of a ChannelStream does */
+    static InputStream open(InputStream stored) throws IOException {
         try {
-            return new GzipInput(new CountingInput(stored), file);
+            return new GzipInput(stored);
         } catch (ZipException | EOFException invalid) {
             throw damaged();
         }
@@ -49,37 +44,15 @@ final class GzipInput extends GZIPInputStream {
     @Override
     protected void fill() throws IOException {
         super.fill();
-        inflaterPosition = stored.count;
+        unreadBytes = in.available();
     }
 
-    private boolean endsWithTrailerOfLastMember() throws IOException {
-        return inflaterPosition - inf.getRemaining() + TRAILER_BYTES == file.size();
+    private boolean endsWithTrailerOfLastMember() {
+        return inf.getRemaining() + unreadBytes == TRAILER_BYTES;
     }
 
     private static CommandFailure damaged() {
         return new CommandFailure(
                 ExitCodes.ERROR, "the compressed input is damaged or incomplete", "copy or download the file again");
-    }
-
-    private static final class CountingInput extends FilterInputStream {
-        private long count;
-
-        CountingInput(InputStream in) {
-            super(in);
-        }
-
-        @Override
-        public int read() throws IOException {
-            int value = super.read();
-            count += value < 0 ? 0 : 1;
-            return value;
-        }
-
-        @Override
-        public int read(byte[] bytes, int offset, int length) throws IOException {
-            int readBytes = super.read(bytes, offset, length);
-            count += Math.max(0, readBytes);
-            return readBytes;
-        }
     }
 }

@@ -100,7 +100,7 @@ final class ImportInput implements Closeable {
     }
 
     private InputStream decompressed(InputStream stored) throws IOException {
-        return isCompressed ? GzipInput.open(stored, channel) : stored;
+        return isCompressed ? GzipInput.open(stored) : stored;
     }
 
     /** Like {@link #stream}, but never decompresses. */
