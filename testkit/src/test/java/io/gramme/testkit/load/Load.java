@@ -7,12 +7,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a workload in the background, either at a fixed rate or with a fixed number of operations in flight, and records
- * latencies and errors in the current {@link PhaseStats}. Thread-safe.
+ * Runs a workload in the background, either at a fixed rate or with a limited number of operations in flight, and
+ * records latencies and errors in the current {@link PhaseStats}. Thread-safe.
  */
 public final class Load implements AutoCloseable {
     /** At a fixed rate, operations beyond this number fail immediately, because the cluster is not keeping up. */
@@ -34,26 +34,27 @@ public final class Load implements AutoCloseable {
     private volatile PhaseStats sample = new PhaseStats("sample");
     private volatile boolean closed;
 
-    /** @param intervalNanos returns the time from one operation to the next; {@code null} for a closed loop */
-    private Load(Workload workload, @Nullable DoubleSupplier intervalNanos, int maxInFlight) {
+    /** @param driver starts the operations until the load is closed */
+    private Load(Workload workload, int maxInFlight, Consumer<Load> driver) {
         this.workload = workload;
         this.maxInFlight = maxInFlight;
         this.permits = new Semaphore(maxInFlight);
-        this.driverThread =
-                new Thread(intervalNanos == null ? this::runClosedLoop : () -> runAtRate(intervalNanos), "load");
+        this.driverThread = new Thread(() -> driver.accept(this), "load");
         driverThread.setDaemon(true);
     }
 
     /** Creates a load whose operations start on schedule even if earlier ones are slow (no coordinated omission). */
     public static Load atRate(int perSecond, Workload workload) {
         double meanNanos = meanIntervalNanos(perSecond);
-        return new Load(workload, () -> meanNanos, MAX_IN_FLIGHT);
+        return new Load(workload, MAX_IN_FLIGHT, load -> load.runAtRate(() -> meanNanos));
     }
 
     /** Like {@link #atRate}, but with the random intervals of independent clients (Poisson arrivals). */
     public static Load atMeanRate(int perSecond, Workload workload) {
         double meanNanos = meanIntervalNanos(perSecond);
-        return new Load(workload, () -> meanNanos * ThreadLocalRandom.current().nextExponential(), MAX_IN_FLIGHT);
+        DoubleSupplier intervalNanos =
+                () -> meanNanos * ThreadLocalRandom.current().nextExponential();
+        return new Load(workload, MAX_IN_FLIGHT, load -> load.runAtRate(intervalNanos));
     }
 
     private static double meanIntervalNanos(int perSecond) {
@@ -65,7 +66,13 @@ public final class Load implements AutoCloseable {
 
     /** Creates a load that starts an operation whenever one ends, so that it cannot overload a slow machine. */
     public static Load closedLoop(int concurrency, Workload workload) {
-        return new Load(workload, null, concurrency);
+        return new Load(workload, concurrency, load -> load.runClosedLoop(0));
+    }
+
+    /** Like {@link #closedLoop}, but no faster than a rate, so that it leaves CPU time on a machine that keeps up. */
+    public static Load upToRate(int perSecond, int concurrency, Workload workload) {
+        long intervalNanos = (long) meanIntervalNanos(perSecond);
+        return new Load(workload, concurrency, load -> load.runClosedLoop(intervalNanos));
     }
 
     public Load start() {
@@ -105,11 +112,7 @@ public final class Load implements AutoCloseable {
         long startNanos = System.nanoTime();
         for (double offsetNanos = 0; !closed; offsetNanos += intervalNanos.getAsDouble()) {
             long dueNanos = startNanos + (long) offsetNanos;
-            for (long waitNanos = dueNanos - System.nanoTime();
-                    waitNanos > 0;
-                    waitNanos = dueNanos - System.nanoTime()) {
-                LockSupport.parkNanos(waitNanos);
-            }
+            sleepUntil(dueNanos);
             if (permits.tryAcquire()) {
                 startOperation(dueNanos);
             } else {
@@ -118,14 +121,25 @@ public final class Load implements AutoCloseable {
         }
     }
 
-    private void runClosedLoop() {
+    private void runClosedLoop(long intervalNanos) {
+        long dueNanos = System.nanoTime();
         while (!closed) {
+            sleepUntil(dueNanos);
             permits.acquireUninterruptibly();
             if (closed) {
                 permits.release();
             } else {
-                startOperation(System.nanoTime());
+                long nowNanos = System.nanoTime();
+                startOperation(nowNanos);
+                // Operations that have missed their turn are not made up for.
+                dueNanos = nowNanos + Math.max(0, dueNanos + intervalNanos - nowNanos);
             }
+        }
+    }
+
+    private static void sleepUntil(long dueNanos) {
+        for (long waitNanos = dueNanos - System.nanoTime(); waitNanos > 0; waitNanos = dueNanos - System.nanoTime()) {
+            LockSupport.parkNanos(waitNanos);
         }
     }
 
