@@ -84,7 +84,8 @@ public interface Codec<T> {
      *
      * <p>Fields that the class lacks are ignored, so older and newer versions of a class can share a bucket. An
      * {@linkplain Bucket#update update} keeps such fields, except inside an array element that it changes; a put
-     * replaces the whole document. A key class must not contain sets or maps, whose order differs between processes.
+     * replaces the whole document. A key class must not contain sets or maps, whose order differs between processes,
+     * nor floating-point numbers, whose digits differ between Java versions.
      */
     static <T> Codec<T> json(Class<T> type) {
         return new JsonCodec<>(JsonCodec.DEFAULT_MAPPER, type);
