@@ -12,24 +12,22 @@ public final class Call<R> {
     private final String machine;
     private final SimLoop loop;
     private final long startNanos;
-    private final long runnableNanosAtStart;
     private final int budgetMillis;
     private @Nullable R result;
-    private long runnableNanosAtEnd;
+    private long endNanos;
     private int resultCount;
 
     Call(String machine, SimLoop loop, int budgetMillis) {
         this.machine = machine;
         this.loop = loop;
         this.startNanos = loop.nowNanos();
-        this.runnableNanosAtStart = loop.runnableNanos();
         this.budgetMillis = budgetMillis;
     }
 
     void complete(R received) {
         resultCount++;
         result = received;
-        runnableNanosAtEnd = loop.runnableNanos();
+        endNanos = loop.nowNanos();
     }
 
     /** The machine that the request was sent to. */
@@ -56,9 +54,9 @@ public final class Call<R> {
         return startNanos;
     }
 
-    /** The time for which the node could run until the result arrived, or until now. */
+    /** The time until the result arrived, or until now. */
     public long elapsedNanos() {
-        return (isDone() ? runnableNanosAtEnd : loop.runnableNanos()) - runnableNanosAtStart;
+        return (isDone() ? endNanos : loop.nowNanos()) - startNanos;
     }
 
     public int budgetMillis() {

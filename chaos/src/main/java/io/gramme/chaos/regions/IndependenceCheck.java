@@ -71,10 +71,9 @@ final class IndependenceCheck {
             return result -> {};
         }
         long startNanos = cluster.simulation().loop().nowNanos();
-        long runnableNanosAtStart = cluster.simulation().loop().runnableNanos();
         Ring before = Objects.requireNonNull(node.ring());
         return result -> {
-            long elapsedNanos = cluster.simulation().loop().runnableNanos() - runnableNanosAtStart;
+            long elapsedNanos = cluster.simulation().loop().nowNanos() - startNanos;
             if (!isChecked(node)) {
                 return;
             }

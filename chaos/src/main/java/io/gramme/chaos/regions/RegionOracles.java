@@ -141,14 +141,11 @@ public final class RegionOracles implements RequestTap {
     }
 
     /**
-     * Whether a write was rightly refused before it began: its client cancelled it, or its node has just seen a stall
-     * without a fault. A clock step looks like one, and so does the time that the simulator spends on a slow disk.
-     * The start time that a distant client has set can also pass during the forward.
+     * Whether a write was rightly refused before it began: its client cancelled it, or its node has just seen a clock
+     * step, which looks like a stall. The start time that a distant client has set can also pass during the forward.
      */
     private boolean wasTooLate(RunningNode node, WriteRequest request, RequestFailure failure, long startNanos) {
-        long stallNanos = Math.max(
-                clockStepNanos.getOrDefault(node.machine(), Long.MIN_VALUE),
-                cluster.simulation().loop().lastSkipNanos());
+        long stallNanos = clockStepNanos.getOrDefault(node.machine(), Long.MIN_VALUE);
         boolean wasEnded = stallNanos > startNanos - STALL_WINDOW_NANOS
                 || request.deadline().isAbandoned();
         boolean forwardMissedStart = failure.needed() == 1

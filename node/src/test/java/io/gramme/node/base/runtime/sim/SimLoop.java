@@ -29,8 +29,6 @@ public final class SimLoop {
     private Observer observer = (timeNanos, sequence, name) -> {};
     private long nowNanos;
     private long spentNanos;
-    private long skippedNanos;
-    private long lastSkipNanos = Long.MIN_VALUE;
     private long sequence;
     private long steps;
     private long eventCounter;
@@ -56,18 +54,6 @@ public final class SimLoop {
     /** Nanoseconds since the start, with what the running event has spent. */
     public long nowNanos() {
         return nowNanos + spentNanos;
-    }
-
-    /**
-     * The time without what was spent outside events, such as an oracle's reads of a slow disk, when no node can run.
-     */
-    public long runnableNanos() {
-        return nowNanos() - skippedNanos;
-    }
-
-    /** The end of the last time that was spent outside events, or {@link Long#MIN_VALUE}. */
-    public long lastSkipNanos() {
-        return lastSkipNanos;
     }
 
     /** The start time of the running event, which is the current time for everything else. */
@@ -112,15 +98,14 @@ public final class SimLoop {
         return event;
     }
 
-    /** Lets the running event take time, for example for a disk access. Outside an event, advances the time. */
+    /**
+     * Lets the running event take time, for example for a disk access. Outside an event no time passes, because an
+     * oracle that reads a slow disk would otherwise stall every node.
+     */
     public void spend(long nanos) {
         Invariants.check(nanos >= 0, "cannot spend %d ns", nanos);
         if (stepping) {
             spentNanos += nanos;
-        } else {
-            nowNanos += nanos;
-            skippedNanos += nanos;
-            lastSkipNanos = nanos > 0 ? nowNanos : lastSkipNanos;
         }
     }
 

@@ -85,6 +85,14 @@ class SimLoopTest {
     }
 
     @Test
+    void timeSpentOutsideAnEventDelaysNoExecutor() {
+        executor.execute(() -> ran.add("ran at " + loop.nowNanos()));
+        loop.spend(1000);
+        loop.runUntilIdle(10);
+        assertThat(ran).containsExactly("ran at 0");
+    }
+
+    @Test
     void aPausedExecutorCatchesUpAndAnEndedOneDoesNot() {
         executor.execute(() -> ran.add("before"));
         executor.pause();
