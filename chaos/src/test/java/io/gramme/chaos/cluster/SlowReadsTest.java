@@ -19,6 +19,7 @@ import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadMode;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
 import io.gramme.node.cluster.transport.ReplicaSetVersion;
+import io.gramme.node.cluster.transport.StrongMessage.Prepare;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.ReadResult;
@@ -47,6 +48,8 @@ class SlowReadsTest {
     private static final String VALUE = "v".repeat(9_000);
     private static final List<Key> KEYS =
             IntStream.range(0, 40).mapToObj(i -> Key.of("cart", "key" + i)).toList();
+    private static final List<Key> LARGE_KEYS =
+            IntStream.range(0, 200).mapToObj(i -> Key.of("cart", "large" + i)).toList();
 
     private Cluster cluster;
 
@@ -147,6 +150,47 @@ class SlowReadsTest {
     @Test
     @Tag("full")
     void otherReadsDoNotEvictTheRecordOfARequestInFlight() throws IOException {
+        Key key = startWithStrongKeyOfFirstNode();
+        cluster.machine(1).endProcess();
+        cluster.machine(2).endProcess();
+        cluster.run(Duration.ofSeconds(1));
+
+        Call<StrongResult> retrying = putStrong(0, key);
+        cluster.run(Duration.ofMillis(50));
+        assertThat(retrying.isDone()).isFalse();
+        readLargeKeys();
+
+        assertThat(cluster.await(retrying)).isInstanceOf(RequestFailure.class);
+        assertThat(cluster.machine(0).blockedLoops()).isEmpty();
+    }
+
+    @Test
+    @Tag("full")
+    void otherReadsDoNotEvictTheRecordOfAForwardedProposal() throws IOException {
+        Key key = startWithStrongKeyOfFirstNode();
+        // The restart ends the ballot, so the proposer waits for promises before it reads the record again.
+        cluster.machine(0).endProcess();
+        cluster.start(0);
+        cluster.run(Duration.ofSeconds(20));
+        cluster.machine(2).pause();
+        cluster.tapMessages((machine, message) -> {
+            if (message instanceof Prepare) {
+                cluster.machine(1).pause();
+            }
+        });
+
+        Call<StrongResult> forwarded = putStrong(1, key);
+        cluster.run(Duration.ofMillis(50));
+        assertThat(forwarded.isDone()).isFalse();
+        readLargeKeys();
+        cluster.machine(1).resume();
+
+        assertThat(cluster.await(forwarded)).isInstanceOf(StrongResult.Applied.class);
+        assertThat(cluster.machine(0).blockedLoops()).isEmpty();
+    }
+
+    /** Gives the first node a small cache and {@link #LARGE_KEYS}. Returns a stored key for which it proposes. */
+    private Key startWithStrongKeyOfFirstNode() throws IOException {
         ClusterShape shape = ClusterShape.of(3).withStore(16 << 20, 1 << 20);
         cluster = Cluster.bootstrapped(
                 new Simulation(8, Trace.hashOnly()), shape, new BootstrappedDisks(), NodeMetrics.NONE);
@@ -158,36 +202,33 @@ class SlowReadsTest {
                 .get(0)
                 .execute(() -> node.node().rebalancer().plans().enableStrongKeys(Deadline.NONE, result -> {}));
         cluster.run(Duration.ofSeconds(10));
-        StrongCommand put = StrongCommand.put(Content.value(ValueBytes.of(VALUE), "text/plain", 0), 0);
-        assertThat(cluster.await(executeStrong(put))).isInstanceOf(StrongResult.Applied.class);
-        List<Key> largeKeys = IntStream.range(0, 200)
-                .mapToObj(i -> Key.of("cart", "large" + i))
-                .toList();
-        largeKeys.forEach(key -> assertThat(cluster.await(cluster.write(0, key, "v".repeat(90_000), null)))
+        Ring ring = node.ring();
+        int self = ring.members().byId(node.id()).orElseThrow().index();
+        Key strongKey = KEYS.stream()
+                .map(Key::strong)
+                .filter(key -> ring.current(ring.partition(key)).owner(ring.partition(key) % 3) == self)
+                .findFirst()
+                .orElseThrow();
+        assertThat(cluster.await(putStrong(0, strongKey))).isInstanceOf(StrongResult.Applied.class);
+        LARGE_KEYS.forEach(key -> assertThat(cluster.await(cluster.write(0, key, "v".repeat(90_000), null)))
                 .isInstanceOf(WriteResult.Written.class));
-        cluster.machine(1).endProcess();
-        cluster.machine(2).endProcess();
-        cluster.run(Duration.ofSeconds(1));
-
-        Call<StrongResult> retrying = executeStrong(put);
-        cluster.run(Duration.ofMillis(50));
-        assertThat(retrying.isDone()).isFalse();
-        largeKeys.forEach(
-                key -> assertThat(ReplicaInspector.liveRecord(node, key)).isNotNull());
-
-        assertThat(cluster.await(retrying)).isInstanceOf(RequestFailure.class);
-        assertThat(cluster.machine(0).blockedLoops()).isEmpty();
+        return strongKey;
     }
 
-    private Call<StrongResult> executeStrong(StrongCommand command) {
+    private void readLargeKeys() {
+        LARGE_KEYS.forEach(key ->
+                assertThat(ReplicaInspector.liveRecord(cluster.node(0), key)).isNotNull());
+    }
+
+    private Call<StrongResult> putStrong(int machine, Key key) {
         StrongRequest request = new StrongRequest(
-                Key.of("cart", "total").strong(),
-                command,
+                key,
+                StrongCommand.put(Content.value(ValueBytes.of(VALUE), "text/plain", 0), 0),
                 StrongRequest.Attempt.NO_RETRY,
                 "strong",
                 new RequestTimeline(),
                 Deadline.after(Cluster.BUDGET_MILLIS));
-        return cluster.node(0).executeStrong(request, result -> {});
+        return cluster.node(machine).executeStrong(request, result -> {});
     }
 
     @Test

@@ -97,8 +97,16 @@ final class StrongOperation implements RequestTimer.Timed {
         this.proposer = proposer;
         this.job = job;
         this.proposal = proposal;
-        this.onEnd = onEnd;
         this.startNanos = dependencies.shard().nowNanos();
+        this.onEnd = dependencies
+                .shard()
+                .inFlight
+                .track(
+                        job.key,
+                        job.deadline.millisUntilDue(startNanos),
+                        onEnd,
+                        () -> new Undecided(
+                                Cause.NO_MAJORITY, proposal.command().isChange()));
     }
 
     /** Counts a client's read in the node's memory for reads. Call before the start. */

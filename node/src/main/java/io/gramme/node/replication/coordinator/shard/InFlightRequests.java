@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gives a result to the requests that an exception has interrupted, so that none hangs or keeps its place at the
  * admission gate. Those of the failed key end at once. Any other may have been part of the same task, and ends if it
- * outlasts its timeout. Confined to the shard's event loop.
+ * outlasts its timeout. The prefetcher keeps their keys in memory. Confined to the shard's event loop.
  */
 public final class InFlightRequests {
     private static final int MARGIN_MILLIS = 1_000;
