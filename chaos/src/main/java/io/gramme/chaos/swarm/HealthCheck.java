@@ -87,6 +87,8 @@ final class HealthCheck {
         IntStream.range(0, cluster.machines().size())
                 .filter(machine -> cluster.machine(machine).isRunning())
                 .forEach(machine -> check(machine, ring, isHarmless, isAnyMemberReachable));
+        // The claims about the next failure rest on the same verdicts, even if no request has failed so far.
+        cluster.running().stream().filter(node -> node.ring() != null).forEach(this::awaitVerdicts);
     }
 
     private static Fault randomFault(Randomness random) {
