@@ -127,6 +127,11 @@ public final class LostNodesFixture {
                 .isInstanceOf(PlanResult.Decided.class);
     }
 
+    public void cancelMoves() {
+        assertThat(call((plans, onResult) -> plans.cancelMoves(Deadline.NONE, onResult)))
+                .isInstanceOf(PlanResult.Decided.class);
+    }
+
     public void leave(int... numbers) {
         commit(IntStream.of(numbers).mapToObj(n -> new PlanEdit.Leave("n" + n)).toArray(PlanEdit[]::new));
     }

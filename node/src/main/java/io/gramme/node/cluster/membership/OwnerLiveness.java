@@ -42,9 +42,16 @@ public record OwnerLiveness(ClusterView view, Ring ring) {
         return isMajority(partition, this::isUp);
     }
 
-    /** Like {@link #hasMajority}, without suspected owners. An isolated node takes long to declare its peers dead. */
+    /**
+     * Like {@link #hasMajority}, without suspected and unreachable owners. An isolated node can take minutes to suspect
+     * all of its peers, but detects within seconds that it receives no packets.
+     */
     public boolean hasUnsuspectedMajority(int partition) {
-        return isMajority(partition, node -> isUp(node) && view.peer(node).liveness() != Liveness.SUSPECT);
+        return isMajority(
+                partition,
+                node -> isUp(node)
+                        && view.peer(node).liveness() != Liveness.SUSPECT
+                        && !view.unreachableMembers().contains(view.name(node)));
     }
 
     /** Whether so many owners are given up that the partition will not have a majority until it has moved. */

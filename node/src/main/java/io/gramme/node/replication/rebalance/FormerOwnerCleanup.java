@@ -123,7 +123,7 @@ final class FormerOwnerCleanup {
     private void retainAtRiskCopies() {
         Map<Integer, State> newStates = new HashMap<>();
         ownerships.forEach((partition, ownership) -> {
-            if (ownership.state() == State.DROPPING && !members.ownerLiveness().hasMajority(partition)) {
+            if (ownership.state() == State.DROPPING && !members.ownerLiveness().hasUnsuspectedMajority(partition)) {
                 newStates.put(partition, State.RETIRING);
             } else if (ownership.state() == State.HANDED_OFF
                     && members.ownerLiveness().movesWithoutMajority(partition)) {
@@ -193,10 +193,13 @@ final class FormerOwnerCleanup {
         if (state == State.REINSTATING && !purgeChecked.contains(partition)) {
             checkForPurges(store, partition);
         } else if (skipsRetirement(store, partition)) {
-            BooleanSupplier isSafe = () -> ownerships.of(partition).state() == State.RETIRING
-                    && members.ownerLiveness().hasUnsuspectedMajority(partition);
-            if (push(store, new Source(partition, KeySpace.LIVE)) && isSafe.getAsBoolean()) {
-                sweep(store, partition, LocalSweep.Kind.DROP_LIVE, isSafe);
+            if (push(store, new Source(partition, KeySpace.LIVE))
+                    && members.ownerLiveness().hasUnsuspectedMajority(partition)) {
+                sweep(
+                        store,
+                        partition,
+                        LocalSweep.Kind.DROP_LIVE,
+                        () -> ownerships.of(partition).state() == State.RETIRING);
             }
         } else if (kind != null) {
             sweep(store, partition, kind, () -> !skipsRetirement(store, partition));
@@ -215,7 +218,9 @@ final class FormerOwnerCleanup {
                 completeRole(partition);
             }
         };
-        new LocalSweep(ports.pacing(), store.records(), partition, kind, onEnd).startWhile(mayContinue);
+        new LocalSweep(ports.pacing(), store.records(), partition, kind, onEnd)
+                .startWhile(() -> mayContinue.getAsBoolean()
+                        && (kind.keepsRecords() || members.ownerLiveness().hasUnsuspectedMajority(partition)));
     }
 
     /** Checks retired data before reinstating it, because this node's ledger has missed the purges since the move. */

@@ -55,6 +55,11 @@ final class LocalSweep {
         Kind(KeySpace from) {
             this.from = from;
         }
+
+        /** Whether the records are moved, and not deleted. */
+        boolean keepsRecords() {
+            return this == RETIRE || this == REINSTATE;
+        }
     }
 
     /** @param onEnd called once on this event loop, with whether the sweep completed; if not, it must be restarted */
@@ -103,7 +108,7 @@ final class LocalSweep {
         }
         lastKey = page.lastKey();
         outstanding = 1;
-        Part part = needsRecords() ? Part.RECORD : Part.HEADER;
+        Part part = kind.keepsRecords() ? Part.RECORD : Part.HEADER;
         storage().prefetcher().forEach(page.keys(), key -> key, part, key -> failed = failed || !move(key), () -> {
             if (failed) {
                 onEnd.accept(false);
@@ -111,10 +116,6 @@ final class LocalSweep {
                 countDown();
             }
         });
-    }
-
-    private boolean needsRecords() {
-        return kind == Kind.RETIRE || kind == Kind.REINSTATE;
     }
 
     private void countDown() {
@@ -128,8 +129,9 @@ final class LocalSweep {
         if (storage().header(kind.from, key) instanceof Storage.Absent) {
             return true;
         }
-        Entry entry =
-                needsRecords() && storage().read(kind.from, key) instanceof Storage.Found found ? found.entry() : null;
+        Entry entry = kind.keepsRecords() && storage().read(kind.from, key) instanceof Storage.Found found
+                ? found.entry()
+                : null;
         if (entry != null
                 && !storage()
                         .guard()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.api.health.SimHealth;
 import io.gramme.node.app.LostNodesFixture;
+import io.gramme.node.app.Node;
 import io.gramme.node.app.RingChangeFixture;
 import io.gramme.node.base.runtime.sim.SimFiles;
 import io.gramme.node.cluster.topology.PlanEdit;
@@ -168,6 +169,31 @@ class LostNodesSimTest {
         fixture.cluster.run(Duration.ofMinutes(2));
 
         assertThat(fixture.retiredStates()).isNotEmpty().isEqualTo(retired);
+    }
+
+    @Test
+    void anIsolatedNodeKeepsItsPartialCopiesBeforeItSuspectsTheOwners() throws Exception {
+        LostNodesFixture fixture =
+                new LostNodesFixture(5, Map.of("gossip.suspicionMultiplier", "20", "replication.partitions", "256"));
+        fixture.writeAll(3);
+        fixture.add(4);
+        fixture.commit(new PlanEdit.Join("n4"));
+        fixture.cancelMoves();
+        fixture.cluster.runUntil(
+                "the first deletion", () -> fixture.retiredStates().contains("dropping"));
+        for (int number = 1; number <= 3; number++) {
+            fixture.node(number).kill();
+        }
+        Node survivor = fixture.node(4).node;
+        fixture.cluster.runUntil(
+                "the loss of the majority",
+                () -> !survivor.views(0).current().lostMajorityMessage().isEmpty());
+        fixture.cluster.run(Duration.ofMillis(200));
+        int remaining = fixture.retiredStates().size();
+
+        fixture.cluster.run(Duration.ofMinutes(2));
+
+        assertThat(fixture.retiredStates()).isNotEmpty().hasSize(remaining).doesNotContain("dropping");
     }
 
     /** The dead owner may hold the only copy of a write that the restored one has acknowledged since its snapshot. */
