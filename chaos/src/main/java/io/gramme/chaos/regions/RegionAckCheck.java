@@ -25,7 +25,9 @@ import io.gramme.ring.Ring;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +65,7 @@ final class RegionAckCheck {
                 checkClaims(node, settings.regions(request.options().regions(), true), written.achievedQuorum(), true);
                 ResponderTracker.claimedRegions(node.region(), written.achievedQuorum()).stream()
                         .skip(1)
-                        .forEach(region -> checkCopies(region, request, written, before, settings));
+                        .forEach(region -> checkCopies(region, request, written, before, settings, startNanos));
             }
         };
     }
@@ -137,7 +139,8 @@ final class RegionAckCheck {
             WriteRequest request,
             WriteResult.Written written,
             Map<RunningNode, CausalContext> before,
-            BucketHistory.PossibleSettings settings) {
+            BucketHistory.PossibleSettings settings,
+            long startNanos) {
         Ring ring = responderTracker.ringAt(written.achievedQuorum().epoch());
         Region region = ring == null ? null : ring.regions().byName(name).orElse(null);
         if (ring == null || region == null) {
@@ -155,11 +158,23 @@ final class RegionAckCheck {
                         || !running.contains(node)
                         || mayHold(node, request.key(), written, before.get(node)))
                 .count();
+        copies += countShortLived(name, before.keySet(), startNanos);
         if (copies < needed) {
             findings.reportProblem("the write " + written.dot() + " of " + request.key() + " was acknowledged by "
                     + written.achievedQuorum() + ", but region " + name + " has " + copies + " of " + needed
                     + " copies");
         }
+    }
+
+    /** Counts the machines of a region that were down when the write began, started since, and are down again. */
+    private long countShortLived(String region, Set<RunningNode> runningBefore, long startNanos) {
+        return IntStream.range(0, cluster.machines().size())
+                .filter(number -> cluster.shape().topology().regionOf(number).equals(region))
+                .mapToObj(cluster::machine)
+                .filter(machine -> !machine.isRunning() && machine.upSinceNanos() >= startNanos)
+                .filter(machine ->
+                        runningBefore.stream().noneMatch(node -> node.machine().equals(machine.name())))
+                .count();
     }
 
     private boolean mayHold(RunningNode node, Key key, WriteResult.Written written, CausalContext before) {
