@@ -52,6 +52,7 @@ final class DiskFaultInjector {
     private final BitSet damaged = new BitSet();
     private final Map<NodeId, String> machineByNode = new TreeMap<>();
     private @Nullable SimFiles backup;
+    private boolean isBackupDamaged;
 
     /** The identity on the backup, or {@code null} if its node was not running. */
     private @Nullable DiskIdentity backupIdentity;
@@ -65,6 +66,7 @@ final class DiskFaultInjector {
 
     void takeBackup(int machine) {
         backup = cluster.machine(machine).disk().crashImage(Crash.syncedOnly());
+        isBackupDamaged = damaged.get(machine);
         backupIdentity = cluster.machine(machine).isRunning()
                 ? cluster.node(machine).node().identity().current()
                 : null;
@@ -87,7 +89,7 @@ final class DiskFaultInjector {
             }
             cluster.machine(machine).insertDisk(restored);
             coverage.report(CoverageDimension.RESTORED_DISK);
-            damaged.clear(machine);
+            damaged.set(machine, isBackupDamaged);
             faults.start(machine);
         }
     }
