@@ -13,6 +13,7 @@ import io.gramme.node.replication.feed.FeedStart;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,6 +46,7 @@ final class FeedConsumer {
     private long hiddenUntilMillis;
 
     private long firstPageNanos;
+    private int termAtConnection;
     private ConsumerState state = new ConsumerState();
     private @Nullable FeedConnection connection;
     private long offlineUntilNanos;
@@ -71,6 +73,12 @@ final class FeedConsumer {
     /** The time at which it last began without a cursor. */
     long firstPageNanos() {
         return firstPageNanos;
+    }
+
+    /** The term of its cursor or, before the first page, that in which its feed was opened. */
+    int term() {
+        FeedCursor cursor = state.cursor == null ? null : FeedCursorCodec.decode(state.cursor.bytes());
+        return cursor == null ? termAtConnection : cursor.epoch().term();
     }
 
     /** The number of 410 responses so far. */
@@ -152,8 +160,10 @@ final class FeedConsumer {
             start = cursor;
         }
         FeedRequest request = new FeedRequest(behavior.selection(), start, behavior.heartbeatMillis(), "");
-        FeedConnection opened = new FeedConnection(
-                this, oracle, node, random.nextInt(node.loops().size()), request);
+        int shard = random.nextInt(node.loops().size());
+        Ring ring = node.node().views(shard).current().ring();
+        termAtConnection = ring == null ? 0 : ring.epoch().term();
+        FeedConnection opened = new FeedConnection(this, oracle, node, shard, request);
         connection = opened;
         opened.open();
     }

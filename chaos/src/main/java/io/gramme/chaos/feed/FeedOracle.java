@@ -238,7 +238,7 @@ final class FeedOracle {
         boolean expired = ageMillis + ageMillis / 500 + clockSkew.maxSkewMillis() + 2 >= conditions.ledgerKeepMillis();
         if (conditions.clocksAgree()
                 && !expired
-                && !anyNodeInOtherTerm(saved)
+                && !anyNodeInOtherTerm(consumer.term())
                 && !predatesMostDisks(saved)
                 && !predatesAcceptedLoss(saved)) {
             reportProblem(consumer + " was refused at " + nowNanos() / NANOS_PER_MILLI + " ms with a cursor that is "
@@ -270,11 +270,9 @@ final class FeedOracle {
     }
 
     /** A node that has not received the ring of a recovery yet also refuses the cursors from after it. */
-    private boolean anyNodeInOtherTerm(ConsumerState.@Nullable SavedCursor saved) {
-        FeedCursor cursor = saved == null ? null : FeedCursorCodec.decode(saved.bytes());
-        return cursor != null
-                && ringsOfShards(cluster.runningIn(conditions.region()))
-                        .anyMatch(ring -> ring.epoch().term() != cursor.epoch().term());
+    private boolean anyNodeInOtherTerm(int term) {
+        return ringsOfShards(cluster.runningIn(conditions.region()))
+                .anyMatch(ring -> ring.epoch().term() != term);
     }
 
     boolean cursorPredatesRecovery(FeedConsumer consumer) {
