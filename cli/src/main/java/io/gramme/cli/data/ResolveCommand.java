@@ -104,7 +104,7 @@ public final class ResolveCommand implements Callable<Integer> {
     public Integer call() {
         KeyName name = key.parse();
         readQuorum = chooseReadQuorum();
-        String path = name.valuePath() + readQuery().add("regions", regions.value);
+        String path = name.valuePath() + readQuery();
         CliRequest read = new CliRequest("GET", path, Map.of("Accept", GetCommand.SIBLINGS_TYPE), null);
         CliResponse response = name.requireSupported(cli.send(read)).orFail();
         List<JsonNode> siblings = StreamSupport.stream(
@@ -148,7 +148,10 @@ public final class ResolveCommand implements Callable<Integer> {
     }
 
     private QueryStringBuilder readQuery() {
-        return new QueryStringBuilder().add("r", readQuorum).add("timeout", cli.timeout);
+        return new QueryStringBuilder()
+                .add("r", readQuorum)
+                .add("timeout", cli.timeout)
+                .add("regions", regions.value);
     }
 
     /** Prints the command separately, because a failure's text would mask a sort key that resembles a secret. */

@@ -106,6 +106,14 @@ class ResolveIT {
     }
 
     @Test
+    void bothReadsUseTheRequestedRegions() {
+        assertThat(run("--newest", "--regions", "local")).isZero();
+        assertThat(node.requests)
+                .extracting(FakeNode.Request::line)
+                .containsSequence("GET /v1/kv/b/k?regions=local", "GET /v1/kv/b/k?regions=local&sibling=T2");
+    }
+
+    @Test
     void readsAllLiveOwnersWhileKeysAreFailing() {
         node.reportFailingKeys("alive", "alive", "alive");
         assertThat(run("--newest")).isZero();
