@@ -51,7 +51,7 @@ final class LimitFaults {
     void writeBurst(Randomness stepRandom) {
         Key key = Key.of("kv", stepRandom.nextInt(4) == 0 ? "k0" : "large" + stepRandom.nextInt(3));
         if (stepRandom.nextInt(3) == 0) {
-            replace(key, stepRandom);
+            replace(key, stepRandom, false);
         }
         int valueBytes = MAX_RECORD_BYTES / 8 + stepRandom.nextInt(MAX_RECORD_BYTES / 3);
         for (int machine = 0; machine < cluster.machines().size(); machine++) {
@@ -76,7 +76,7 @@ final class LimitFaults {
         });
     }
 
-    /** Does what the health report advises for each newly reported key. Returns whether that is still in progress. */
+    /** Does what the runbook advises for each newly reported key. Returns whether that is still in progress. */
     boolean resolveReportedKeys() {
         if (run.loop.nowNanos() >= resolvingUntilNanos) {
             Set<Key> keys = new LinkedHashSet<>();
@@ -87,7 +87,7 @@ final class LimitFaults {
             }
             for (Key key : keys) {
                 run.coverage.count(CoverageEvent.OVERSIZED_KEY_RESOLVED);
-                replace(key, random);
+                replace(key, random, cluster.shape().hasRegions());
                 resolvingUntilNanos = run.loop.nowNanos() + RESOLUTION_NANOS;
             }
         }
@@ -123,12 +123,12 @@ final class LimitFaults {
         return bytes;
     }
 
-    private void replace(Key key, Randomness choices) {
+    private void replace(Key key, Randomness choices, boolean readsLocally) {
         List<Integer> machines = LivenessCheck.servingMembers(cluster);
         if (!machines.isEmpty()) {
             Action action = choices.nextInt(4) == 0 ? Action.DELETE : Action.READ_MODIFY_WRITE;
             int machine = machines.get(choices.nextInt(machines.size()));
-            run.workload.replace(new Step(0, 0, action, machine, choices.nextLong()), key);
+            run.workload.replace(new Step(0, 0, action, machine, choices.nextLong()), key, readsLocally);
         }
     }
 }

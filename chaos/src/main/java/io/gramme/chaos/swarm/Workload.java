@@ -15,6 +15,7 @@ import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.sim.SimLoop;
+import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.cluster.transport.WireLimits;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.Mutation;
@@ -113,8 +114,10 @@ final class Workload {
      * One client operation with its client and key.
      *
      * @param namesQuorums whether it overrides the bucket's quorums, which may need an owner that is dead
+     * @param readsLocally whether its reads stay in their region, whatever the bucket requires
      */
-    private record ClientOperation(Step step, ClientContexts client, Key key, Randomness random, boolean namesQuorums) {
+    private record ClientOperation(
+            Step step, ClientContexts client, Key key, Randomness random, boolean namesQuorums, boolean readsLocally) {
         int machine() {
             return step.machine();
         }
@@ -123,7 +126,7 @@ final class Workload {
     void apply(Step step) {
         Randomness random = step.randomness();
         ClientContexts client = clients.get(random.nextInt(CLIENTS));
-        ClientOperation op = new ClientOperation(step, client, keys.randomKey(random), random, false);
+        ClientOperation op = new ClientOperation(step, client, keys.randomKey(random), random, false, false);
         if (!cluster.machine(op.machine()).isRunning()) {
             counts.skipped++;
             return;
@@ -244,9 +247,9 @@ final class Workload {
     }
 
     /** Reads a key, and then deletes or overwrites all that was read. The step's machine must be running. */
-    void replace(Step step, Key key) {
+    void replace(Step step, Key key, boolean readsLocally) {
         ClientOperation op = new ClientOperation(
-                step, clients.get(0), key, step.randomness(), step.randomness().nextInt(3) > 0);
+                step, clients.get(0), key, step.randomness(), step.randomness().nextInt(3) > 0, readsLocally);
         if (step.action() == Action.DELETE) {
             afterRead(op, context -> write(op, context, Content.deletion(wallMillis(op))));
         } else {
@@ -297,7 +300,7 @@ final class Workload {
                         consistent,
                         session,
                         "read")
-                .withRegions(RegionQuorums.choose(cluster, op.random));
+                .withRegions(op.readsLocally ? RegionQuorum.LOCAL : RegionQuorums.choose(cluster, op.random));
         send(op.machine(), request, op.step, result -> {
             CausalContext context = contextOf(result);
             if (context != null) {
