@@ -446,6 +446,8 @@ final class Operators {
         PlanEdit lostDiskEdit = editForLostDisk(newest);
         if (lostDiskEdit != null) {
             pending.add("still to do: " + lostDiskEdit.text() + ", last response " + lastResult);
+        } else if (lacksJoinCandidate(newest)) {
+            pending.add("a member with a lost disk needs a new node as its replacement");
         }
         return pending;
     }
