@@ -7,6 +7,7 @@ import io.gramme.chaos.oracle.BucketHistory;
 import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.oracle.ResponderTracker;
 import io.gramme.chaos.reach.CoverageEvent;
+import io.gramme.chaos.sim.SimNode;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.ReadRequest;
@@ -22,13 +23,9 @@ import io.gramme.ring.Key;
 import io.gramme.ring.Region;
 import io.gramme.ring.RegionState;
 import io.gramme.ring.Ring;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,12 +48,9 @@ final class RegionAckCheck {
 
     /** Returns the observer of a write's result. */
     Consumer<WriteResult> onWrite(RunningNode node, WriteRequest request) {
-        Map<RunningNode, CausalContext> before = new LinkedHashMap<>();
-        for (RunningNode each : cluster.running()) {
-            KeyRecord stored =
-                    each.region().equals(node.region()) ? null : ReplicaInspector.liveRecord(each, request.key());
-            before.put(each, stored == null ? CausalContext.EMPTY : stored.context());
-        }
+        List<MachineState> before = cluster.machines().stream()
+                .map(machine -> stateOf(machine, request.key(), node.region()))
+                .toList();
         long startNanos = cluster.simulation().loop().nowNanos();
         return result -> {
             if (result instanceof WriteResult.Written written) {
@@ -65,9 +59,23 @@ final class RegionAckCheck {
                 checkClaims(node, settings.regions(request.options().regions(), true), written.achievedQuorum(), true);
                 ResponderTracker.claimedRegions(node.region(), written.achievedQuorum()).stream()
                         .skip(1)
-                        .forEach(region -> checkCopies(region, request, written, before, settings, startNanos));
+                        .forEach(region -> checkCopies(region, request, written, before, settings));
             }
         };
+    }
+
+    /** @param context that of its record of the key, or {@code null} if the machine is down */
+    private record MachineState(int startCount, @Nullable CausalContext context) {
+        static final MachineState NEVER_STARTED = new MachineState(0, null);
+    }
+
+    private static MachineState stateOf(SimNode<RunningNode> machine, Key key, String localRegion) {
+        if (!machine.isRunning()) {
+            return new MachineState(machine.startCount(), null);
+        }
+        RunningNode node = machine.process();
+        KeyRecord stored = node.region().equals(localRegion) ? null : ReplicaInspector.liveRecord(node, key);
+        return new MachineState(machine.startCount(), stored == null ? CausalContext.EMPTY : stored.context());
     }
 
     void onRead(RunningNode node, ReadRequest request, ReadResult result, long startNanos) {
@@ -133,14 +141,12 @@ final class RegionAckCheck {
                 && newest.regions().byId(region.id()) == null;
     }
 
-    /** A machine that has stopped or started since the write began may have held a copy, so it counts. */
     private void checkCopies(
             String name,
             WriteRequest request,
             WriteResult.Written written,
-            Map<RunningNode, CausalContext> before,
-            BucketHistory.PossibleSettings settings,
-            long startNanos) {
+            List<MachineState> before,
+            BucketHistory.PossibleSettings settings) {
         Ring ring = responderTracker.ringAt(written.achievedQuorum().epoch());
         Region region = ring == null ? null : ring.regions().byName(name).orElse(null);
         if (ring == null || region == null) {
@@ -150,15 +156,14 @@ final class RegionAckCheck {
         int replicas = Math.min(region.replicas(), region.current(partition).size());
         int needed = settings.weakestQuorum(ResponderTracker.RequestedQuorum.of(request), replicas)
                 .repliesNeeded(replicas);
-        List<RunningNode> running = cluster.runningIn(name);
-        long copies = Stream.concat(before.keySet().stream(), running.stream())
-                .filter(node -> node.region().equals(name))
-                .distinct()
-                .filter(node -> !before.containsKey(node)
-                        || !running.contains(node)
-                        || mayHold(node, request.key(), written, before.get(node)))
+        long copies = IntStream.range(0, cluster.machines().size())
+                .filter(number -> cluster.shape().topology().regionOf(number).equals(name))
+                .filter(number -> mayHaveHeld(
+                        cluster.machine(number),
+                        number < before.size() ? before.get(number) : MachineState.NEVER_STARTED,
+                        request.key(),
+                        written))
                 .count();
-        copies += countShortLived(name, before.keySet(), startNanos);
         if (copies < needed) {
             findings.reportProblem("the write " + written.dot() + " of " + request.key() + " was acknowledged by "
                     + written.achievedQuorum() + ", but region " + name + " has " + copies + " of " + needed
@@ -166,15 +171,12 @@ final class RegionAckCheck {
         }
     }
 
-    /** Counts the machines of a region that were down when the write began, started since, and are down again. */
-    private long countShortLived(String region, Set<RunningNode> runningBefore, long startNanos) {
-        return IntStream.range(0, cluster.machines().size())
-                .filter(number -> cluster.shape().topology().regionOf(number).equals(region))
-                .mapToObj(cluster::machine)
-                .filter(machine -> !machine.isRunning() && machine.upSinceNanos() >= startNanos)
-                .filter(machine ->
-                        runningBefore.stream().noneMatch(node -> node.machine().equals(machine.name())))
-                .count();
+    /** A machine that has stopped or started since the write began may have held a copy, so it counts. */
+    private boolean mayHaveHeld(
+            SimNode<RunningNode> machine, MachineState before, Key key, WriteResult.Written written) {
+        CausalContext context = before.context();
+        return machine.startCount() != before.startCount()
+                || (context != null && (!machine.isRunning() || mayHold(machine.process(), key, written, context)));
     }
 
     private boolean mayHold(RunningNode node, Key key, WriteResult.Written written, CausalContext before) {
