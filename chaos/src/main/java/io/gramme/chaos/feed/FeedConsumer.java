@@ -46,7 +46,7 @@ final class FeedConsumer {
     private long hiddenUntilMillis;
 
     private long firstPageNanos;
-    private int termAtConnection;
+    private @Nullable Integer termAtConnection;
     private ConsumerState state = new ConsumerState();
     private @Nullable FeedConnection connection;
     private long offlineUntilNanos;
@@ -75,10 +75,20 @@ final class FeedConsumer {
         return firstPageNanos;
     }
 
-    /** The term of its cursor or, before the first page, that in which its feed was opened. */
-    int term() {
-        FeedCursor cursor = state.cursor == null ? null : FeedCursorCodec.decode(state.cursor.bytes());
-        return cursor == null ? termAtConnection : cursor.epoch().term();
+    /** The saved cursor, or {@code null} before the first page. */
+    @Nullable
+    FeedCursor cursor() {
+        ConsumerState.SavedCursor saved = state.cursor;
+        return saved == null
+                ? null
+                : Objects.requireNonNull(FeedCursorCodec.decode(saved.bytes()), "a malformed cursor");
+    }
+
+    /** The term of its cursor or, before the first page, that of the ring under which its feed was opened, if any. */
+    @Nullable
+    Integer term() {
+        FeedCursor cursor = cursor();
+        return cursor == null ? termAtConnection : (Integer) cursor.epoch().term();
     }
 
     /** The number of 410 responses so far. */
@@ -150,10 +160,9 @@ final class FeedConsumer {
             return;
         }
         RunningNode node = nodes.get(random.nextInt(nodes.size()));
-        ConsumerState.SavedCursor saved = state.cursor;
+        FeedCursor cursor = cursor();
         FeedStart start = behavior.initialCopy() ? FeedStart.Initial.COPY : FeedStart.Initial.NOW;
-        if (saved != null) {
-            FeedCursor cursor = Objects.requireNonNull(FeedCursorCodec.decode(saved.bytes()), "a malformed cursor");
+        if (cursor != null) {
             if (cursor.isCopying()) {
                 oracle.count(CoverageEvent.INITIAL_COPY_RESUMED);
             }
@@ -162,7 +171,7 @@ final class FeedConsumer {
         FeedRequest request = new FeedRequest(behavior.selection(), start, behavior.heartbeatMillis(), "");
         int shard = random.nextInt(node.loops().size());
         Ring ring = node.node().views(shard).current().ring();
-        termAtConnection = ring == null ? 0 : ring.epoch().term();
+        termAtConnection = ring == null ? null : ring.epoch().term();
         FeedConnection opened = new FeedConnection(this, oracle, node, shard, request);
         connection = opened;
         opened.open();

@@ -9,7 +9,6 @@ import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.feed.Change;
 import io.gramme.node.replication.feed.FeedCursor;
-import io.gramme.node.replication.feed.FeedCursorCodec;
 import io.gramme.node.replication.feed.FeedSelection;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
@@ -239,20 +238,18 @@ final class FeedOracle {
         if (conditions.clocksAgree()
                 && !expired
                 && !anyNodeInOtherTerm(consumer.term())
-                && !predatesMostDisks(saved)
-                && !predatesAcceptedLoss(saved)) {
+                && !predatesMostDisks(consumer.cursor())
+                && !predatesAcceptedLoss(consumer.cursor())) {
             reportProblem(consumer + " was refused at " + nowNanos() / NANOS_PER_MILLI + " ms with a cursor that is "
                     + ageMillis + " ms old: " + failure.detail());
         }
     }
 
-    private boolean predatesMostDisks(ConsumerState.@Nullable SavedCursor saved) {
-        FeedCursor cursor = saved == null ? null : FeedCursorCodec.decode(saved.bytes());
+    private boolean predatesMostDisks(@Nullable FeedCursor cursor) {
         return cursor != null && storeSampler.predatesMostDisks(cursor);
     }
 
-    private boolean predatesAcceptedLoss(ConsumerState.@Nullable SavedCursor saved) {
-        FeedCursor cursor = saved == null ? null : FeedCursorCodec.decode(saved.bytes());
+    private boolean predatesAcceptedLoss(@Nullable FeedCursor cursor) {
         return cursor != null
                 && cursor.strongSince() != 0
                 && ringsOfShards(cluster.running())
@@ -270,14 +267,14 @@ final class FeedOracle {
     }
 
     /** A node that has not received the ring of a recovery yet also refuses the cursors from after it. */
-    private boolean anyNodeInOtherTerm(int term) {
-        return ringsOfShards(cluster.runningIn(conditions.region()))
-                .anyMatch(ring -> ring.epoch().term() != term);
+    private boolean anyNodeInOtherTerm(@Nullable Integer term) {
+        return term != null
+                && ringsOfShards(cluster.runningIn(conditions.region()))
+                        .anyMatch(ring -> ring.epoch().term() != term);
     }
 
     boolean cursorPredatesRecovery(FeedConsumer consumer) {
-        ConsumerState.SavedCursor saved = consumer.state().cursor;
-        FeedCursor cursor = saved == null ? null : FeedCursorCodec.decode(saved.bytes());
+        FeedCursor cursor = consumer.cursor();
         Ring ring = storeSampler.ring();
         return cursor != null
                 && ring != null
