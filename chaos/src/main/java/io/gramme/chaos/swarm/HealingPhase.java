@@ -68,6 +68,7 @@ final class HealingPhase {
     /** Runs until all moves have completed or an operator has cancelled them. */
     void settleRing() {
         run.enterPhase("settling the ring");
+        RingStabilizer stabilizer = new RingStabilizer(run);
         Randomness random = run.simulation.fork("settling");
         long startNanos = run.loop.nowNanos();
         long nextActionNanos = startNanos;
@@ -76,7 +77,7 @@ final class HealingPhase {
             run.ringMonitor.poll();
             run.limits.resolveReportedKeys();
             List<String> pending = Stream.concat(
-                            run.operators.pendingChanges().stream(), run.regionOperator.pendingChanges().stream())
+                            stabilizer.pendingChanges().stream(), run.regionOperator.pendingChanges().stream())
                     .toList();
             long elapsedNanos = run.loop.nowNanos() - startNanos;
             if (pending.isEmpty()) {
@@ -92,7 +93,7 @@ final class HealingPhase {
                 restarted = true;
             }
             if (run.loop.nowNanos() >= nextActionNanos) {
-                run.operators.stabilizeRing(random, elapsedNanos >= OVERDUE_AFTER.toNanos());
+                stabilizer.step(random, elapsedNanos >= OVERDUE_AFTER.toNanos());
                 nextActionNanos = run.loop.nowNanos() + OPERATOR_INTERVAL.toNanos();
             }
             cluster.run(Duration.ofMillis(200));

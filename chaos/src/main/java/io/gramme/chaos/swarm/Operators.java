@@ -5,13 +5,11 @@ import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.reach.CoverageCollector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.chaos.sim.SimNode;
-import io.gramme.node.api.health.SimHealth;
 import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.cluster.topology.PlanEdit;
 import io.gramme.node.cluster.topology.PlanResult;
 import io.gramme.node.cluster.topology.PlanService;
-import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Member;
 import io.gramme.ring.NodeId;
 import io.gramme.ring.Ring;
@@ -35,7 +33,6 @@ final class Operators {
     private final FaultInjector faults;
     private final CoverageCollector coverage;
     private final int initialMembers;
-    private final boolean usesStrongKeys;
     private final String victimRegion;
     private int deadMachine;
     private @Nullable PlanResult lastResult;
@@ -47,7 +44,6 @@ final class Operators {
         this.initialMembers = plan.shape().nodes();
         this.victimRegion = plan.shape().topology().regionOf(Math.max(0, plan.diskFaultMachine()));
         this.deadMachine = plan.deadMachine();
-        this.usesStrongKeys = plan.hasStrongKeys();
     }
 
     /** Records that the dead machine is running again. */
@@ -117,10 +113,6 @@ final class Operators {
         }
     }
 
-    private boolean mustEnableStrongKeys(Ring ring) {
-        return usesStrongKeys && !ring.hasStrongKeys() && ring.level().number() >= FeatureLevel.STRONG_KEYS;
-    }
-
     private static void add(List<PlanEdit> edits, @Nullable PlanEdit edit) {
         if (edit != null) {
             edits.add(edit);
@@ -165,7 +157,7 @@ final class Operators {
     /** Picks a serving ring member to send the operator's commands to. */
     @Nullable
     RunningNode pickAdminNode(Randomness random) {
-        Ring newest = newestRing();
+        Ring newest = cluster.newestRing();
         List<RunningNode> candidates = cluster.running().stream()
                 .filter(RunningNode::isServing)
                 .filter(node -> {
@@ -265,6 +257,15 @@ final class Operators {
                         .recoverWithoutRegion(region, Deadline.NONE, result -> lastResult = result));
     }
 
+    /** Declares members lost without the voters. */
+    void recover(RunningNode adminNode, List<String> lostMembers) {
+        adminNode
+                .loops()
+                .get(0)
+                .execute(() ->
+                        adminNode.node().rebalancer().plans().recover(lostMembers, Deadline.NONE, this::onCommitted));
+    }
+
     private void stage(PlanService plans, List<PlanEdit> edits, int editIndex) {
         plans.stage(edits.get(editIndex), Deadline.NONE, result -> {
             if (editIndex + 1 < edits.size()) {
@@ -303,7 +304,8 @@ final class Operators {
      * already a member, the lost one leaves; if too few members would remain, any node that has not joined replaces it.
      * A leaving node is not eligible, and may be waiting to deliver hints to the lost member.
      */
-    private @Nullable PlanEdit editForLostDisk(Ring anyRing) {
+    @Nullable
+    PlanEdit editForLostDisk(Ring anyRing) {
         Ring ring = ringInVictimRegion(anyRing);
         boolean canLeave = canShrink(ring);
         for (RunningNode node : cluster.running()) {
@@ -322,23 +324,16 @@ final class Operators {
     }
 
     /** Returns a ring as seen from the region in which disks are lost. */
-    private Ring ringInVictimRegion(Ring ring) {
+    Ring ringInVictimRegion(Ring ring) {
         return ring.regions()
                 .byName(victimRegion)
                 .map(region -> ring.seenFromRegion(region.id()))
                 .orElse(ring);
     }
 
-    /** Whether a member with a lost disk can neither leave nor be replaced by a running node. */
-    private boolean lacksJoinCandidate(Ring ring) {
-        return editForLostDisk(ring) == null
-                && cluster.running().stream()
-                        .anyMatch(node ->
-                                ring.members().byId(node.id()).isPresent() && memberOfLostDisk(ring, node) != null);
-    }
-
     /** Returns the member that was on a machine's previous, lost disk, or {@code null}. */
-    private @Nullable Member memberOfLostDisk(Ring ring, RunningNode node) {
+    @Nullable
+    Member memberOfLostDisk(Ring ring, RunningNode node) {
         for (Member member : ring.members().all()) {
             boolean sameMachine = faults.disks().machineOf(member).equals(node.machine());
             boolean runsElsewhere =
@@ -360,128 +355,9 @@ final class Operators {
                                 .contains(member.index()));
     }
 
-    /** Returns a machine that lost its disk and whose new node was permanently removed by a plan, or -1. */
-    private int findRemovedReplacement(Ring ring) {
-        for (int i = 0; i < cluster.machines().size(); i++) {
-            if (cluster.machine(i).isRunning()
-                    && ring.members().hasDeparted(cluster.node(i).id())
-                    && memberOfLostDisk(ring, cluster.node(i)) != null) {
-                return i;
-            }
-        }
-        return -1;
-    }
-
-    /**
-     * Takes one step after healing: replaces members with lost disks and cancels moves that cannot finish.
-     *
-     * @param overdue whether pending moves are overdue
-     */
-    void stabilizeRing(Randomness random, boolean overdue) {
-        RunningNode adminNode = pickAdminNode(random);
-        Ring ring = adminNode == null ? null : adminNode.ring();
-        if (adminNode == null || ring == null) {
-            return;
-        }
-        PlanEdit lostDiskEdit = editForLostDisk(ring);
-        int removedMachine = findRemovedReplacement(ring);
-        // A lost disk and a restored region can leave the voters without a majority.
-        List<String> advisedLost = overdue ? SimHealth.membersToDeclareLost(adminNode.node(), false) : List.of();
-        // A damaged or restored copy waits for a lost disk even after a plan has replaced it.
-        if (!advisedLost.isEmpty() && (lostDiskEdit == null || lastResult instanceof PlanResult.Unknown)) {
-            adminNode
-                    .loops()
-                    .get(0)
-                    .execute(() -> adminNode
-                            .node()
-                            .rebalancer()
-                            .plans()
-                            .recover(advisedLost, Deadline.NONE, this::onCommitted));
-        } else if (lostDiskEdit != null) {
-            commit(adminNode, List.of(lostDiskEdit));
-        } else if (removedMachine >= 0) {
-            faults.startWithEmptyDisk(removedMachine);
-        } else if (lacksJoinCandidate(ring)) {
-            provision(ringInVictimRegion(ring), random);
-        } else if (overdue && ring.ownership().movingCount() > 0) {
-            cancel(adminNode);
-        } else if (ring.level().number() < FeatureLevel.NEWEST) {
-            raiseFeatureLevel(random);
-        } else if (mustEnableStrongKeys(ring)) {
-            enableStrongKeys(random);
-        }
-    }
-
-    /** Describes why the ring is not stable yet; empty if it is. */
-    List<String> pendingChanges() {
-        List<String> pending = new ArrayList<>();
-        Ring newest = newestRing();
-        if (newest == null) {
-            return List.of("no node has a ring");
-        }
-        newest.regions().all().stream()
-                .filter(region -> region.ownership().movingCount() > 0)
-                .forEach(region -> pending.add(StuckMoves.describe(cluster, newest.seenFromRegion(region.id()))));
-        newest.members().all().stream()
-                .filter(member -> !member.isActive() && !isBlockedByHints(member))
-                .forEach(member -> pending.add(member.name() + " is " + member.state() + describeActivity(member)));
-        for (RunningNode node : cluster.running()) {
-            Ring ring = node.ring();
-            boolean isMember = newest.members().byId(node.id()).isPresent();
-            if (isMember && (ring == null || !ring.epoch().equals(newest.epoch()))) {
-                pending.add(node.machine() + " has " + (ring == null ? "no ring" : ring.epoch()) + ", not "
-                        + newest.epoch());
-            }
-        }
-        if (deadMachine < 0 && newest.level().number() < FeatureLevel.NEWEST) {
-            pending.add("the cluster is at feature level " + newest.level() + ", last response " + lastResult);
-        }
-        if (mustEnableStrongKeys(newest)) {
-            pending.add("strong keys are not enabled");
-        }
-        int removedMachine = findRemovedReplacement(newest);
-        if (removedMachine >= 0) {
-            pending.add(cluster.machine(removedMachine).name() + " lost its disk and runs a node that was removed");
-        }
-        PlanEdit lostDiskEdit = editForLostDisk(newest);
-        if (lostDiskEdit != null) {
-            pending.add("still to do: " + lostDiskEdit.text() + ", last response " + lastResult);
-        } else if (lacksJoinCandidate(newest)) {
-            pending.add("a member with a lost disk needs a new node as its replacement");
-        }
-        return pending;
-    }
-
-    /** A leaving member with hints for the dead machine must stay until they are delivered. */
-    private boolean isBlockedByHints(Member leaving) {
-        return deadMachine >= 0
-                && cluster.running().stream()
-                        .filter(node -> node.id().equals(leaving.id()))
-                        .anyMatch(node -> IntStream.range(0, node.loops().size())
-                                .anyMatch(shard -> !node.node().hints(shard).isEmpty()));
-    }
-
-    private String describeActivity(Member member) {
-        return cluster.running().stream()
-                .filter(node -> node.id().equals(member.id()))
-                .map(node -> " and has the transfers "
-                        + node.node().rebalancer().transfers() + " and the hints "
-                        + IntStream.range(0, node.loops().size())
-                                .mapToObj(shard -> node.node().hints(shard).toString())
-                                .toList())
-                .findFirst()
-                .orElse(" and is not running");
-    }
-
-    /** Returns the newest ring of any running node. */
-    @Nullable
-    Ring newestRing() {
-        return cluster.newestRing();
-    }
-
     /** Whether a machine's node is a ring member. */
     boolean isInRing(int machine) {
-        Ring newest = newestRing();
+        Ring newest = cluster.newestRing();
         if (newest == null) {
             return true;
         }

@@ -165,7 +165,7 @@ final class SafetyPhase {
 
     /** Checks that the feature level does not exceed the level that any member supports. */
     private void checkFeatureLevel() {
-        Ring ring = run.operators.newestRing();
+        Ring ring = run.cluster.newestRing();
         for (int i = 0; i < cluster.machines().size(); i++) {
             boolean runsOldRelease = cluster.machine(i).isRunning() && !cluster.isUpgraded(i);
             if (runsOldRelease
