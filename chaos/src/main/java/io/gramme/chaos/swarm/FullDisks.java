@@ -117,7 +117,7 @@ final class FullDisks {
         List<Integer> machines = LivenessCheck.servingMembers(cluster);
         if (!machines.isEmpty()) {
             int machine = machines.get(random.nextInt(machines.size()));
-            run.workload.replace(new Step(0, 0, Action.DELETE, machine, random.nextLong()), key, false);
+            run.workload.replace(new Step(0, 0, Action.DELETE, machine, random.nextLong()), key);
         }
     }
 

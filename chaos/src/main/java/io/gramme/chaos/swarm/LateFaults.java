@@ -72,7 +72,7 @@ final class LateFaults {
         for (Key key : List.copyOf(oracle.keys())) {
             int machine = random.nextInt(plan.shape().nodes());
             if (cluster.machine(machine).isRunning()) {
-                run.workload.replace(extraStep(action, machine, random), key, false);
+                run.workload.replace(extraStep(action, machine, random), key);
             }
         }
         cluster.run(Duration.ofMillis(2L * Cluster.BUDGET_MILLIS));

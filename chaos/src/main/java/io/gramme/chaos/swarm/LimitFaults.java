@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -51,7 +52,7 @@ final class LimitFaults {
     void writeBurst(Randomness stepRandom) {
         Key key = Key.of("kv", stepRandom.nextInt(4) == 0 ? "k0" : "large" + stepRandom.nextInt(3));
         if (stepRandom.nextInt(3) == 0) {
-            replace(key, stepRandom, false);
+            replacingStep(stepRandom).ifPresent(step -> run.workload.replace(step, key));
         }
         int valueBytes = MAX_RECORD_BYTES / 8 + stepRandom.nextInt(MAX_RECORD_BYTES / 3);
         for (int machine = 0; machine < cluster.machines().size(); machine++) {
@@ -87,7 +88,7 @@ final class LimitFaults {
             }
             for (Key key : keys) {
                 run.coverage.count(CoverageEvent.OVERSIZED_KEY_RESOLVED);
-                replace(key, random, cluster.shape().hasRegions());
+                replacingStep(random).ifPresent(step -> run.workload.resolve(step, key));
                 resolvingUntilNanos = run.loop.nowNanos() + RESOLUTION_NANOS;
             }
         }
@@ -123,12 +124,14 @@ final class LimitFaults {
         return bytes;
     }
 
-    private void replace(Key key, Randomness choices, boolean readsLocally) {
+    /** Chooses a serving member, if there is one, and whether to delete or overwrite a key through it. */
+    private Optional<Step> replacingStep(Randomness choices) {
         List<Integer> machines = LivenessCheck.servingMembers(cluster);
-        if (!machines.isEmpty()) {
-            Action action = choices.nextInt(4) == 0 ? Action.DELETE : Action.READ_MODIFY_WRITE;
-            int machine = machines.get(choices.nextInt(machines.size()));
-            run.workload.replace(new Step(0, 0, action, machine, choices.nextLong()), key, readsLocally);
+        if (machines.isEmpty()) {
+            return Optional.empty();
         }
+        Action action = choices.nextInt(4) == 0 ? Action.DELETE : Action.READ_MODIFY_WRITE;
+        int machine = machines.get(choices.nextInt(machines.size()));
+        return Optional.of(new Step(0, 0, action, machine, choices.nextLong()));
     }
 }
