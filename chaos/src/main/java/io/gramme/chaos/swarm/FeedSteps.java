@@ -26,6 +26,13 @@ final class FeedSteps {
                 random.nextInt(10) == 0 ? compacting.withoutFaults() : compacting, 3 + random.nextInt(3), random);
     }
 
+    /** Gives a finished plan two consumers if it has none and no faults. Only such rare runs can count the events. */
+    static SwarmPlan addIfFaultless(SwarmPlan plan) {
+        return plan.isFaultless() && !plan.has(Action.START_FEED_CONSUMER)
+                ? withConsumers(plan, 2, new SeededRandomness(plan.seed()).fork("feed steps"))
+                : plan;
+    }
+
     /** The first consumer starts with the clients, and the others within the first two thirds of the steps. */
     private static SwarmPlan withConsumers(SwarmPlan plan, int consumers, Randomness random) {
         List<Step> steps = new ArrayList<>(plan.steps());

@@ -77,7 +77,8 @@ public record SwarmPlan(
         plan = plan.isShort() ? BackupSteps.maybeAddTo(plan) : plan;
         plan = PackedLogs.maybeAddTo(Spares.maybeAddTo(LimitSteps.maybeAddTo(IndexSteps.maybeAddTo(plan))));
         plan = TenantSteps.maybeAddTo(HttpSteps.maybeAddTo(plan));
-        return Maintenance.maybeAddTo(TinySizes.maybeAddTo(EventFaultSteps.maybeAddTo(plan)));
+        plan = Maintenance.maybeAddTo(TinySizes.maybeAddTo(EventFaultSteps.maybeAddTo(plan)));
+        return plan.allowsConsumers() ? FeedSteps.addIfFaultless(plan) : plan;
     }
 
     /** Consumers need a region that survives. */

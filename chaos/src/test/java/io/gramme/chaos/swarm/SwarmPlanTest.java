@@ -2,6 +2,7 @@ package io.gramme.chaos.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.chaos.reach.CoverageCounts;
 import io.gramme.ring.FeatureLevel;
 import java.util.List;
 import java.util.Map;
@@ -42,5 +43,16 @@ class SwarmPlanTest {
                         plans.stream().anyMatch(feature.getValue().and(other.getValue())))
                 .as("%s with %s", feature.getKey(), other.getKey())
                 .isTrue()));
+    }
+
+    /** The margin keeps a batch of any seeds above the minimum. */
+    @Test
+    void theDefaultSwarmHasTwiceTheRequiredRunsThatCountAFeedsEvents() {
+        long counting = LongStream.rangeClosed(1, 4_000)
+                .mapToObj(seed -> SwarmPlan.generate(seed, 500))
+                .filter(plan -> plan.isFaultless() && plan.has(Action.START_FEED_CONSUMER))
+                .count();
+
+        assertThat(counting).isGreaterThanOrEqualTo(2 * 4 * CoverageCounts.MIN_PER_THOUSAND);
     }
 }
