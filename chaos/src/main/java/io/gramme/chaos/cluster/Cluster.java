@@ -6,7 +6,7 @@ import io.gramme.node.app.NodeMetrics;
 import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.cluster.transport.Message;
-import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
@@ -112,8 +112,8 @@ public final class Cluster {
         }
 
         @Override
-        public void onPeerReply(Request request, Reply reply) {
-            requestTap.onPeerReply(request, reply);
+        public void onPeerOutcome(Request request, PeerOutcome outcome) {
+            requestTap.onPeerOutcome(request, outcome);
         }
 
         @Override

@@ -1,6 +1,6 @@
 package io.gramme.chaos.cluster;
 
-import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
@@ -34,6 +34,6 @@ public interface RequestTap {
     /** Called when a node of a cluster with regions passes a request for a peer to its transport. */
     default void onPeerRequest(int machine, NodeId peer, Request request, int budgetMillis) {}
 
-    /** Called with the reply to such a request, before the node receives it. */
-    default void onPeerReply(Request request, Reply reply) {}
+    /** Called with the outcome of such a request, before the node receives it. */
+    default void onPeerOutcome(Request request, PeerOutcome outcome) {}
 }

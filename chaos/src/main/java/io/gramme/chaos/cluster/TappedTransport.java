@@ -5,7 +5,6 @@ import io.gramme.node.cluster.transport.Hello;
 import io.gramme.node.cluster.transport.NodeTransport;
 import io.gramme.node.cluster.transport.PeerAddress;
 import io.gramme.node.cluster.transport.PeerDirectory;
-import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.Transport;
 import io.gramme.node.replication.coordinator.service.RequestHandler;
@@ -80,9 +79,7 @@ final class TappedTransport implements NodeTransport {
         public void request(NodeId peer, Request message, int budgetMillis, OnOutcome onOutcome) {
             tap.onPeerRequest(machine, peer, message, budgetMillis);
             transport.request(peer, message, budgetMillis, outcome -> {
-                if (outcome instanceof Reply reply) {
-                    tap.onPeerReply(message, reply);
-                }
+                tap.onPeerOutcome(message, outcome);
                 onOutcome.onOutcome(outcome);
             });
         }

@@ -8,7 +8,7 @@ import io.gramme.chaos.oracle.ResponderTracker;
 import io.gramme.chaos.sim.SimNode;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.cluster.transport.ForwardMessage;
-import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.replication.coordinator.ListRequest;
 import io.gramme.node.replication.coordinator.ListResult;
@@ -207,8 +207,8 @@ public final class RegionOracles implements RequestTap {
     }
 
     @Override
-    public void onPeerReply(Request request, Reply reply) {
-        wanTraffic.onReply(request, reply);
+    public void onPeerOutcome(Request request, PeerOutcome outcome) {
+        wanTraffic.onOutcome(request, outcome);
     }
 
     /** Until its region is opened, a node may have requests in flight that it began with another region's owners. */

@@ -5,10 +5,12 @@ import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.cluster.buckets.RegionQuorum;
+import io.gramme.node.cluster.transport.Failure;
 import io.gramme.node.cluster.transport.ForwardMessage;
+import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.PurgeMessage;
 import io.gramme.node.cluster.transport.RelayMessage;
-import io.gramme.node.cluster.transport.Reply;
+import io.gramme.node.cluster.transport.ReplicaMessage;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.RoundMessage;
 import io.gramme.node.replication.coordinator.ReadRequest;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that, without faults, each dot crosses once to each other region. A record that brings a region no new dot may
  * be relayed only for a retry, for a consistent read or after a refusal, and pushed only while the relay is still in
- * flight or the key is being purged.
+ * flight, while the key is being purged, or as the outdated copy of a key whose write an owner has refused.
  */
 final class WanTrafficCheck {
     /** Longer than a relay and a push round that overlap. */
@@ -40,6 +42,7 @@ final class WanTrafficCheck {
     private final Map<Route, RelayedDots> dotsByRoute = new HashMap<>();
     private final Map<Key, Integer> allowedRepeats = new HashMap<>();
     private final Map<Key, Long> purgedNanos = new HashMap<>();
+    private final Set<Key> refusedKeys = new HashSet<>();
     private final Set<RequestId> seenIds = new HashSet<>();
 
     private record Route(Key key, String to) {}
@@ -90,19 +93,21 @@ final class WanTrafficCheck {
         }
     }
 
-    /** Even without faults, large values can fill the small write queues of the simulated stores. */
-    void onReply(Request request, Reply reply) {
+    /** Even without faults, large values and batches can fill the small write queues of the simulated stores. */
+    void onOutcome(Request request, PeerOutcome outcome) {
         if (request instanceof RelayMessage.Relay relay
-                && reply instanceof RelayMessage.RelayAck relayed
+                && outcome instanceof RelayMessage.RelayAck relayed
                 && !relayed.stored()) {
             allowedRepeats.merge(relay.key(), 1, Integer::sum);
+        } else if (request instanceof ReplicaMessage.ReplicaWrite write && outcome instanceof Failure.Refused) {
+            refusedKeys.add(write.key());
         }
     }
 
     /** Checks a request that a node sends to another region. */
     void onCrossing(String from, String to, Request request) {
         if (request instanceof RelayMessage.Relay relay && !relay.key().isStrong()) {
-            RelayedDots relayed = recordCrossing(from, new Route(relay.key(), to), relay.record());
+            RelayedDots relayed = recordCrossing(new Route(relay.key(), to), dotsOf(from, relay.key(), relay.record()));
             if (relayed != null && ++relayed.repeats > allowedRepeats.getOrDefault(relay.key(), 0)) {
                 findings.reportProblem(relay.key() + " was relayed from region " + from + " to " + to
                         + " again without a new dot, at " + relayed.dots);
@@ -110,28 +115,38 @@ final class WanTrafficCheck {
         } else if (request instanceof PurgeMessage.PurgeApply purge) {
             purge.items().forEach(item -> purgedNanos.put(item.key(), nowNanos.getAsLong()));
         } else if (request instanceof RoundMessage.RoundRecords round) {
-            round.records().stream().filter(pushed -> !pushed.key().isStrong()).forEach(pushed -> {
-                RelayedDots relayed = recordCrossing(from, new Route(pushed.key(), to), pushed.record());
-                long lastPurgeNanos = purgedNanos.getOrDefault(pushed.key(), 0L);
-                if (relayed != null
-                        && nowNanos.getAsLong() - Math.max(relayed.lastNanos, lastPurgeNanos) > MAX_OVERLAP_NANOS
-                        && !(purgedNanos.containsKey(pushed.key()) && relayed.reconcilesPurge(from, lastPurgeNanos))) {
-                    findings.reportProblem(pushed.key() + " was pushed from region " + from + " to " + to
-                            + ", which has long had " + relayed.dots);
-                }
-            });
+            round.records().stream()
+                    .filter(pushed -> !pushed.key().isStrong())
+                    .forEach(pushed ->
+                            checkPush(from, new Route(pushed.key(), to), dotsOf(from, pushed.key(), pushed.record())));
+        }
+    }
+
+    private void checkPush(String from, Route route, CausalContext dots) {
+        RelayedDots relayed = recordCrossing(route, dots);
+        // A small record is pushed without an offer, so its owner does not learn that the gateway's is newer.
+        if (relayed == null || (refusedKeys.contains(route.key) && !dots.covers(relayed.dots))) {
+            return;
+        }
+        long lastPurgeNanos = purgedNanos.getOrDefault(route.key, 0L);
+        if (nowNanos.getAsLong() - Math.max(relayed.lastNanos, lastPurgeNanos) > MAX_OVERLAP_NANOS
+                && !(purgedNanos.containsKey(route.key) && relayed.reconcilesPurge(from, lastPurgeNanos))) {
+            findings.reportProblem(route.key + " was pushed from region " + from + " to " + route.to
+                    + ", which has long had " + relayed.dots);
+        }
+    }
+
+    private CausalContext dotsOf(String from, Key key, byte[] record) {
+        try {
+            return RecordCodec.decode(record).context();
+        } catch (MalformedRecordException e) {
+            findings.reportProblem("region " + from + " sent a record of " + key + " that cannot be decoded");
+            return CausalContext.EMPTY;
         }
     }
 
     /** Records a crossing. Returns the earlier ones if it brings no new dot, and otherwise {@code null}. */
-    private @Nullable RelayedDots recordCrossing(String from, Route route, byte[] record) {
-        CausalContext dots;
-        try {
-            dots = RecordCodec.decode(record).context();
-        } catch (MalformedRecordException e) {
-            findings.reportProblem("region " + from + " sent a record of " + route.key + " that cannot be decoded");
-            return null;
-        }
+    private @Nullable RelayedDots recordCrossing(Route route, CausalContext dots) {
         RelayedDots relayed = dotsByRoute.computeIfAbsent(route, _ -> new RelayedDots());
         if (relayed.dots.covers(dots)) {
             return relayed;
