@@ -68,7 +68,7 @@ public final class RegionOracles implements RequestTap {
         this.independence = new IndependenceCheck(cluster, findings);
         this.ackCheck = new RegionAckCheck(cluster, responderTracker, conditions.durable, findings);
         this.lagCheck = new ReportedLagCheck(cluster, conditions, findings);
-        this.wanTraffic = new WanTrafficCheck(cluster.simulation().loop()::nowNanos, findings);
+        this.wanTraffic = new WanTrafficCheck(cluster, findings);
     }
 
     /** Starts the checks, which last until the end of the run. */
@@ -201,7 +201,7 @@ public final class RegionOracles implements RequestTap {
         if (!to.equals(from) && hasJoined(cluster.machine(machine))) {
             independence.onCrossing(from, to, request);
             if (faultless) {
-                wanTraffic.onCrossing(from, to, request);
+                wanTraffic.onCrossing(from, to, peer, request);
             }
         }
     }

@@ -1,6 +1,8 @@
 package io.gramme.chaos.regions;
 
+import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.oracle.BucketHistory;
+import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.reach.CoverageEvent;
 import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.requests.RequestTimeline;
@@ -17,27 +19,29 @@ import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.write.ForwardCodec;
 import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.ring.Key;
+import io.gramme.ring.NodeId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that, without faults, each dot crosses once to each other region. A record that brings a region no new dot may
  * be relayed only for a retry, for a consistent read or after a refusal, and pushed only while the relay is still in
- * flight, while the key is being purged, or as the outdated copy of a key whose write an owner has refused.
+ * flight, while the key is being purged, as the outdated copy of a key whose write an owner has refused, or to a
+ * gateway that lacks it.
  */
 final class WanTrafficCheck {
     /** Longer than a relay and a push round that overlap. */
     private static final long MAX_OVERLAP_NANOS = 2_000_000_000;
 
-    private final LongSupplier nowNanos;
+    private final Cluster cluster;
     private final FindingsSink findings;
     private final Map<Route, RelayedDots> dotsByRoute = new HashMap<>();
     private final Map<Key, Integer> allowedRepeats = new HashMap<>();
@@ -62,8 +66,8 @@ final class WanTrafficCheck {
         }
     }
 
-    WanTrafficCheck(LongSupplier nowNanos, FindingsSink findings) {
-        this.nowNanos = nowNanos;
+    WanTrafficCheck(Cluster cluster, FindingsSink findings) {
+        this.cluster = cluster;
         this.findings = findings;
     }
 
@@ -105,7 +109,7 @@ final class WanTrafficCheck {
     }
 
     /** Checks a request that a node sends to another region. */
-    void onCrossing(String from, String to, Request request) {
+    void onCrossing(String from, String to, NodeId peer, Request request) {
         if (request instanceof RelayMessage.Relay relay && !relay.key().isStrong()) {
             RelayedDots relayed = recordCrossing(new Route(relay.key(), to), dotsOf(from, relay.key(), relay.record()));
             if (relayed != null && ++relayed.repeats > allowedRepeats.getOrDefault(relay.key(), 0)) {
@@ -113,27 +117,42 @@ final class WanTrafficCheck {
                         + " again without a new dot, at " + relayed.dots);
             }
         } else if (request instanceof PurgeMessage.PurgeApply purge) {
-            purge.items().forEach(item -> purgedNanos.put(item.key(), nowNanos.getAsLong()));
+            purge.items().forEach(item -> purgedNanos.put(item.key(), nowNanos()));
         } else if (request instanceof RoundMessage.RoundRecords round) {
             round.records().stream()
                     .filter(pushed -> !pushed.key().isStrong())
-                    .forEach(pushed ->
-                            checkPush(from, new Route(pushed.key(), to), dotsOf(from, pushed.key(), pushed.record())));
+                    .forEach(pushed -> checkPush(
+                            from, peer, new Route(pushed.key(), to), dotsOf(from, pushed.key(), pushed.record())));
         }
     }
 
-    private void checkPush(String from, Route route, CausalContext dots) {
+    private void checkPush(String from, NodeId gateway, Route route, CausalContext dots) {
         RelayedDots relayed = recordCrossing(route, dots);
         // A small record is pushed without an offer, so its owner does not learn that the gateway's is newer.
         if (relayed == null || (refusedKeys.contains(route.key) && !dots.covers(relayed.dots))) {
             return;
         }
         long lastPurgeNanos = purgedNanos.getOrDefault(route.key, 0L);
-        if (nowNanos.getAsLong() - Math.max(relayed.lastNanos, lastPurgeNanos) > MAX_OVERLAP_NANOS
-                && !(purgedNanos.containsKey(route.key) && relayed.reconcilesPurge(from, lastPurgeNanos))) {
+        if (nowNanos() - Math.max(relayed.lastNanos, lastPurgeNanos) > MAX_OVERLAP_NANOS
+                && !(purgedNanos.containsKey(route.key) && relayed.reconcilesPurge(from, lastPurgeNanos))
+                && !lacks(gateway, route.key, dots)) {
             findings.reportProblem(route.key + " was pushed from region " + from + " to " + route.to
                     + ", which has long had " + relayed.dots);
         }
+    }
+
+    /** A gateway whose own write queue is full still acknowledges a relay that W other replicas have stored. */
+    private boolean lacks(NodeId gateway, Key key, CausalContext dots) {
+        return cluster.running().stream()
+                .filter(node -> node.id().equals(gateway) && !ReplicaInspector.isInLedger(node, key))
+                .anyMatch(node -> {
+                    KeyRecord stored = ReplicaInspector.liveRecord(node, key);
+                    return stored == null || !stored.context().covers(dots);
+                });
+    }
+
+    private long nowNanos() {
+        return cluster.simulation().loop().nowNanos();
     }
 
     private CausalContext dotsOf(String from, Key key, byte[] record) {
@@ -152,7 +171,7 @@ final class WanTrafficCheck {
             return relayed;
         }
         relayed.dots = relayed.dots.union(dots);
-        relayed.lastNanos = nowNanos.getAsLong();
+        relayed.lastNanos = nowNanos();
         relayed.reconciledBy.clear();
         findings.count(CoverageEvent.DOT_CROSSED_REGIONS);
         return null;

@@ -209,14 +209,14 @@ class RegionOraclesTest {
 
     @Test
     void detectsASecondRelayOfTheSameDot() {
-        WanTrafficCheck wanTraffic = new WanTrafficCheck(this::nowNanos, findings);
+        WanTrafficCheck wanTraffic = new WanTrafficCheck(cluster, findings);
         List<Request> relays = new ArrayList<>();
         cluster.tapRequests(new RequestTap() {
             @Override
             public void onPeerRequest(int machine, NodeId peer, Request request, int budgetMillis) {
                 if (request instanceof RelayMessage.Relay) {
                     relays.add(request);
-                    wanTraffic.onCrossing("ap", "eu", request);
+                    wanTraffic.onCrossing("ap", "eu", peer, request);
                 }
             }
         });
@@ -225,7 +225,7 @@ class RegionOraclesTest {
         assertThat(relays).hasSize(2);
         assertThat(problems).isEmpty();
 
-        wanTraffic.onCrossing("ap", "eu", relays.get(1));
+        wanTraffic.onCrossing("ap", "eu", cluster.node(2).id(), relays.get(1));
         assertReportsOnly("again without a new dot");
     }
 }
