@@ -7,18 +7,22 @@ import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.ClusterShape;
 import io.gramme.chaos.cluster.RegionTopology;
 import io.gramme.chaos.cluster.RequestTap;
+import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.DiskLosses;
 import io.gramme.chaos.oracle.LogicalWrite;
 import io.gramme.chaos.oracle.Oracle;
 import io.gramme.chaos.oracle.ReadCheck;
+import io.gramme.chaos.oracle.ReplicaInspector;
 import io.gramme.chaos.oracle.ResponderTracker;
 import io.gramme.chaos.oracle.Responders;
 import io.gramme.chaos.sim.Simulation;
 import io.gramme.chaos.sim.Trace;
 import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.cluster.buckets.RegionQuorum;
+import io.gramme.node.cluster.transport.AntiEntropyMessage.KeyedRecord;
 import io.gramme.node.cluster.transport.RelayMessage;
 import io.gramme.node.cluster.transport.Request;
+import io.gramme.node.cluster.transport.RoundMessage;
 import io.gramme.node.replication.coordinator.AchievedQuorum;
 import io.gramme.node.replication.coordinator.AchievedRegions;
 import io.gramme.node.replication.coordinator.Mutation;
@@ -26,6 +30,7 @@ import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.Content;
+import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Key;
 import io.gramme.ring.NodeId;
@@ -227,5 +232,28 @@ class RegionOraclesTest {
 
         wanTraffic.onCrossing("ap", "eu", cluster.node(2).id(), relays.get(1));
         assertReportsOnly("again without a new dot");
+    }
+
+    @Test
+    void detectsALatePushUnlessTheGatewayLacksTheRecord() {
+        WanTrafficCheck wanTraffic = new WanTrafficCheck(cluster, findings);
+        write(request(RegionQuorum.EACH), result -> {});
+        RunningNode gateway = cluster.node(2);
+        byte[] record = RecordCodec.encode(ReplicaInspector.liveRecord(gateway, KEY));
+        Consumer<Key> push = key -> wanTraffic.onCrossing(
+                "ap",
+                "eu",
+                gateway.id(),
+                new RoundMessage.RoundRecords(0, gateway.ring().epoch(), List.of(new KeyedRecord(key, record))));
+        Key missing = Key.of("kv", "missing");
+        push.accept(KEY);
+        push.accept(missing);
+        cluster.run(Duration.ofSeconds(3));
+
+        push.accept(missing);
+        assertThat(problems).isEmpty();
+
+        push.accept(KEY);
+        assertReportsOnly("which has long had");
     }
 }
