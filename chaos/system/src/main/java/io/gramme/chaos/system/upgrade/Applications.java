@@ -115,8 +115,8 @@ final class Applications implements AutoCloseable {
 
     private void add(String name, GapTracker gapTracker, String bucket, int perSecond) {
         WriteTracker writes = new WriteTracker(bucket, KEYS, VALUE_BYTES);
-        Load load =
-                Load.atRate(perSecond, new ReadsAndWrites(gapTracker, writes)).start();
+        Load load = Load.upToRate(perSecond, UpgradeOptions.MAX_IN_FLIGHT, new ReadsAndWrites(gapTracker, writes))
+                .start();
         applications.add(new Application(name, gapTracker, writes, load));
     }
 

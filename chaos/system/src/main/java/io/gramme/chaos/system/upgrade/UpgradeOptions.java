@@ -7,12 +7,18 @@ import java.util.List;
  * The options of {@code ./chaos/run upgrade}, except {@code --from}, which the script handles.
  *
  * @param isShort for builds on shared machines: rolls back only one node and uses longer SDK timeouts
- * @param requestsPerSecond the total request rate of all applications
+ * @param requestsPerSecond the total request rate of all applications, while the cluster keeps up
  * @param keys the size of the bucket whose lists are checked
  */
 record UpgradeOptions(boolean isShort, int requestsPerSecond, int keys) {
     static final String USAGE =
             "usage: ./chaos/run upgrade [--from RELEASE] [--short] [--rate REQUESTS_PER_SECOND] [--keys N]";
+
+    /**
+     * The requests that each load may have in flight. Beside a starting node, the full rate needs most of two cores.
+     * Without this limit, a slower machine would fall behind until requests miss their deadline, whatever the nodes do.
+     */
+    static final int MAX_IN_FLIGHT = 8;
 
     /** Enough for the slowest fill of the name index to last more than half a minute, and so longer than a list. */
     private static final int DEFAULT_KEYS = 150_000;

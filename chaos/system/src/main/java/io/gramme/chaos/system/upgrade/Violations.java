@@ -19,12 +19,6 @@ record Violations(RealCluster cluster, List<String> messages) {
     /** Enough for every node to be the first owner of some. */
     static final int COUNTERS = 32;
 
-    /**
-     * Beside the applications and a starting node, increments at their full rate need most of two cores. Without this
-     * limit, a slower machine would fall behind until requests miss their deadline, whatever the nodes do.
-     */
-    private static final int MAX_INCREMENTS_IN_FLIGHT = 8;
-
     void add(String message) {
         messages.add(message);
     }
@@ -48,7 +42,7 @@ record Violations(RealCluster cluster, List<String> messages) {
     boolean expectIncrements(String name, Runnable change, int perSecond, IntFunction<CompletableFuture<?>> increment) {
         AtomicInteger sent = new AtomicInteger();
         Load load = Load.upToRate(
-                perSecond, MAX_INCREMENTS_IN_FLIGHT, () -> increment.apply(sent.getAndIncrement() % COUNTERS));
+                perSecond, UpgradeOptions.MAX_IN_FLIGHT, () -> increment.apply(sent.getAndIncrement() % COUNTERS));
         try (load) {
             load.start();
             change.run();
