@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param keys the number of keys in the data set
  * @param valueBytes the size of each value
  * @param requestsPerSecond the request rate
+ * @param maxInFlight the requests in flight at which the load slows down, or 0 to keep its rate, as latency figures need
  * @param warmUpSeconds the warm-up under load before the first new node starts
  * @param idleSeconds the time that new nodes run before they join
  * @param baselineSeconds the baseline period measured before each move
@@ -25,6 +26,7 @@ record MovesOptions(
         int keys,
         int valueBytes,
         int requestsPerSecond,
+        int maxInFlight,
         int warmUpSeconds,
         int idleSeconds,
         int baselineSeconds,
@@ -35,7 +37,7 @@ record MovesOptions(
         @Nullable String timelineFile) {
     static final String USAGE = """
             usage: ./chaos/run moves [--keys 20000] [--value 1024] [--rate 1000] [--settle 180] [--idle 60] [--quiet 30] [--heap 384] [--jvm OPTION,OPTION]
-                       [--scenes grow,shrink,replace,source,target] [--results FILE] [--timeline FILE]
+                       [--in-flight N] [--scenes grow,shrink,replace,source,target] [--results FILE] [--timeline FILE]
                    ./chaos/run moves --summary FILE
             exit codes: 0 no lost writes, no failed requests, ring balanced; 1 a check failed; 2 usage error""";
 
@@ -56,13 +58,14 @@ record MovesOptions(
 
     static MovesOptions parse(List<String> arguments) {
         CommandOptions options = new CommandOptions(
-                "keys=20000 value=1024 rate=1000 settle=180 idle=60 quiet=30 heap=384"
+                "keys=20000 value=1024 rate=1000 in-flight=0 settle=180 idle=60 quiet=30 heap=384"
                         + " jvm= scenes=grow,shrink,replace,source,target results= timeline=",
                 arguments);
         return new MovesOptions(
                 options.number("keys"),
                 options.number("value"),
                 options.number("rate"),
+                options.number("in-flight"),
                 options.number("settle"),
                 options.number("idle"),
                 options.number("quiet"),

@@ -72,7 +72,10 @@ final class MovesRun implements AutoCloseable {
         this.client = cluster.clientBuilder().build();
         this.writes = new WriteTracker(BUCKET, options.keys(), options.valueBytes());
         this.routing = new OwnerRouting(client, writes, targets, this::onRetry);
-        this.load = Load.atRate(options.requestsPerSecond(), new ReadsAndWrites(new HttpApplication(routing), writes));
+        ReadsAndWrites workload = new ReadsAndWrites(new HttpApplication(routing), writes);
+        this.load = options.maxInFlight() == 0
+                ? Load.atRate(options.requestsPerSecond(), workload)
+                : Load.upToRate(options.requestsPerSecond(), options.maxInFlight(), workload);
         this.ringMonitor = new RingMonitor(this::ring, targets, load, options.timelineFile());
     }
 
