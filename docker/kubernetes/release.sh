@@ -40,9 +40,11 @@ roll() { # HELM OPTIONS...
 }
 
 install_release() { # NAME CHART HELM OPTIONS...
-  # The default requests would not fit six pods on a small machine.
+  # The default requests would not fit six pods on a small machine. The optimizing compilers of five new nodes can
+  # saturate two processors for so long that requests miss their deadline.
   quietly helm install "$@" --namespace shop --create-namespace --set image.repository=localhost/gramme-check/gramme \
-    --set resources.requests.cpu=200m,resources.requests.memory=512Mi
+    --set resources.requests.cpu=200m,resources.requests.memory=512Mi \
+    --set 'extraEnv[0].name=JDK_JAVA_OPTIONS,extraEnv[0].value=-XX:TieredStopAtLevel=1'
 }
 
 install() { # CHART HELM OPTIONS...
