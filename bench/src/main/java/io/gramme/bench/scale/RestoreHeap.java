@@ -17,9 +17,12 @@ import java.util.regex.Pattern;
 final class RestoreHeap {
     private static final String ROW = "heap: peak live MiB of a restore of ten times the keys, against the original";
 
-    /** The heap grows only to 5 % above its live objects, so a full collection happens close to every new peak. */
-    private static final String TIGHT_HEAP = "-XX:+UseSerialGC -Xms8m -Xmn4m -Xmx1g -XX:MinHeapFreeRatio=5"
-            + " -XX:MaxHeapFreeRatio=100 -XX:MarkSweepAlwaysCompactCount=1 -Xlog:gc:file=gc.log::filecount=0";
+    /**
+     * Samples the live heap with a full collection every 100 ms. Any other collection would postpone the next sample,
+     * so the young generation is too large to fill in that time.
+     */
+    private static final String SAMPLED_HEAP = "-XX:+UseG1GC -Xms1g -Xmx1g -Xmn512m -XX:G1PeriodicGCInterval=100"
+            + " -XX:-G1PeriodicGCInvokesConcurrent -XX:MarkSweepDeadRatio=0 -Xlog:gc:file=gc.log::filecount=0";
 
     private static final Pattern FULL_COLLECTION = Pattern.compile("Pause Full .*->(\\d+)M\\(");
 
@@ -47,12 +50,12 @@ final class RestoreHeap {
     }
 
     private static double peakMib(BackupAgent agent, Path backup, int keys) throws IOException {
-        BackupAgent.restore(agent.cli.with("GRAMME_TOOL_OPTS", TIGHT_HEAP), backup, "new-" + System.nanoTime(), keys);
+        BackupAgent.restore(agent.cli.with("GRAMME_TOOL_OPTS", SAMPLED_HEAP), backup, "new-" + System.nanoTime(), keys);
         return FULL_COLLECTION
                 .matcher(Files.readString(agent.cli.directory().resolve("gc.log")))
                 .results()
                 .mapToInt(collection -> Integer.parseInt(collection.group(1)))
                 .max()
-                .orElseThrow();
+                .orElseThrow(() -> new AssertionError("the restore logged no full collection"));
     }
 }
