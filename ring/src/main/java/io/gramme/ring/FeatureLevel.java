@@ -15,9 +15,9 @@ public record FeatureLevel(int number, String release, long strongSince) {
     /** The level of the first release, which predates feature levels. */
     public static final FeatureLevel FIRST = new FeatureLevel(1, "");
     /** The highest level that this build supports. */
-    public static final int NEWEST = 8;
+    public static final int NEWEST = 9;
     /** The highest supported level, with the first release that supported it. */
-    public static final FeatureLevel SUPPORTED = new FeatureLevel(NEWEST, "0.8.0");
+    public static final FeatureLevel SUPPORTED = new FeatureLevel(NEWEST, "0.9.0");
 
     // The level that each feature needs.
 
@@ -77,6 +77,8 @@ public record FeatureLevel(int number, String release, long strongSince) {
     public static final int BACKUP_AGENTS = 7;
     /** Quotas count index entries, and omit the bookkeeping of records, whose size their headers hold. */
     public static final int INDEXES_IN_QUOTAS = 8;
+    /** Records keep request ids by need and conditions by their basis, and owners take part in preparing a write. */
+    public static final int GUARDED_WRITES = 9;
 
     static final int MAX = 64;
     public static final int MAX_RELEASE_LENGTH = 64;
