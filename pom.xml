@@ -47,7 +47,7 @@
 
   <properties>
     <!-- The only definition of the release version. POMs, jars, packages, the node and the CLI derive theirs from it. -->
-    <revision>0.8.0</revision>
+    <revision>0.9.0</revision>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>

@@ -38,7 +38,7 @@ from ._settings import Options
 from ._strong import AsyncStrongBucket, StrongBucket
 from ._wire import Duration, Name, Regions
 
-__version__ = "0.8.0"
+__version__ = "0.9.0"
 
 __all__ = [
     "BYTES",

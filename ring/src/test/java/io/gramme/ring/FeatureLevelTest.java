@@ -33,7 +33,7 @@ class FeatureLevelTest {
     @Test
     void theRefusalNamesTheFirstCompatibleRelease() {
         assertThat(FeatureLevel.SUPPORTED.number()).isEqualTo(FeatureLevel.NEWEST);
-        assertThat(FeatureLevel.SUPPORTED.unsupportedMessage(1)).endsWith("start release 0.8.0 or a newer one");
+        assertThat(FeatureLevel.SUPPORTED.unsupportedMessage(1)).endsWith("start release 0.9.0 or a newer one");
     }
 
     @Test

@@ -2554,7 +2554,7 @@ paths:
       summary: Raises the feature level to the highest that all nodes support. Nodes on older releases can then no longer take part.
       responses: {"200": {description: "Same as GET. Returned once the new level is decided, or if it was already in effect."}, "401": {$ref: "#/components/responses/Unauthorized"}, "403": {$ref: "#/components/responses/Problem"}, "409": {$ref: "#/components/responses/Problem"}, "504": {$ref: "#/components/responses/Problem"}, "400": {$ref: "#/components/responses/Problem"}, "404": {$ref: "#/components/responses/Problem"}}
       x-elsewhere: {statuses: ["409"], test: LevelSimTest}
-      x-examples: [{path: /v1/admin/upgrade, status: 200, contains: '"level":8'}]
+      x-examples: [{path: /v1/admin/upgrade, status: 200, contains: '"level":9'}]
   /v1/admin/regions:
     parameters: [{$ref: "#/components/parameters/node"}]
     get:
