@@ -291,6 +291,10 @@ final class NodeShard {
         return records;
     }
 
+    ShardHandoff handoff() {
+        return handoff;
+    }
+
     /** Returns the hints, or {@code null} until the node has joined the ring. */
     @Nullable
     Hints hints() {

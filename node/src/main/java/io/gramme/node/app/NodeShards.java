@@ -110,7 +110,8 @@ final class NodeShards {
                         config.repair().scrubInterval().toMillis()),
                 all.stream().map(NodeShard::repair).toList());
         repair.setStartListener(selected -> requestPushes(node.publisher().current(), selected));
-        this.hints = new HintTotals(ports.loops(), this::hints, this::isCountingHints);
+        this.hints = new HintTotals(
+                ports.clock(), all.stream().map(NodeShard::handoff).toList());
         this.drain = newDrain(tasks, node.publisher(), ports.control().timers());
         this.unjoinedData = new UnjoinedDataDetector(ports.loops(), membership, node.events());
         this.requests = new NodeRequests(
@@ -265,11 +266,6 @@ final class NodeShards {
     private Drain newDrain(Tasks tasks, ClusterViewPublisher publisher, Timers timers) {
         return new Drain(new Drain.Ports(
                 tasks, publisher, timers, hints::totalsByTarget, hints::isIncomplete, this::setClientsPaused));
-    }
-
-    private boolean isCountingHints(int shard) {
-        Hints stored = all.get(shard).hints();
-        return stored != null && !stored.isCountComplete();
     }
 
     /** Returns the pending hints of all shards. */

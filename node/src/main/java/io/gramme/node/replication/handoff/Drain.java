@@ -132,7 +132,7 @@ public final class Drain {
         return hints.stream().mapToLong(HintTarget::pending).sum();
     }
 
-    /** Polls until two consecutive checks find nothing to deliver, because other shards' counts lag by one check. */
+    /** Polls until two consecutive checks find nothing to deliver, because the counts follow a change with a delay. */
     private void poll(Task task, int settledPolls) {
         if (task.state().isFinished()) {
             return;

@@ -20,8 +20,14 @@ final class HintCounts {
     /** By partition, with each hint counted once. */
     private final TreeMap<Integer, PartitionCount> totals = new TreeMap<>();
 
+    private final Runnable onChange;
     private long pending;
     private long bytes;
+
+    /** @param onChange called before each change, so it must not read the counts at once */
+    HintCounts(Runnable onChange) {
+        this.onChange = onChange;
+    }
 
     private static final class Target {
         private final TreeMap<Integer, PartitionCount> partitions = new TreeMap<>();
@@ -100,6 +106,7 @@ final class HintCounts {
     }
 
     void add(int partition, HintDeliveryState state, int payloadBytes) {
+        onChange.run();
         pending++;
         bytes += payloadBytes;
         long createdMillis = state.createdMillis();
@@ -119,6 +126,7 @@ final class HintCounts {
     }
 
     void remove(int partition, HintDeliveryState state, int payloadBytes) {
+        onChange.run();
         if (!totals.containsKey(partition)) {
             return;
         }
@@ -145,6 +153,7 @@ final class HintCounts {
 
     /** Forgets a partition's hints before they are counted again. */
     void clear(int partition) {
+        onChange.run();
         PartitionCount total = totals.remove(partition);
         if (total != null) {
             pending -= total.hints;

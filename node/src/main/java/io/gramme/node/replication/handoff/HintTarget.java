@@ -14,4 +14,8 @@ public record HintTarget(int node, long pending, long bytes, long oldestAgeSecon
         return new HintTarget(
                 node, pending + other.pending, bytes + other.bytes, Math.max(oldestAgeSeconds, other.oldestAgeSeconds));
     }
+
+    HintTarget olderBy(long seconds) {
+        return new HintTarget(node, pending, bytes, oldestAgeSeconds + seconds);
+    }
 }

@@ -51,9 +51,11 @@ public final class Hints implements HintStore {
     private final BitSet counted = new BitSet();
     private final Map<Integer, HintCount> counting = new HashMap<>();
     private final BitSet awaitingRecount = new BitSet();
-    private final HintCounts counts = new HintCounts();
+    private final HintCounts counts = new HintCounts(this::publishSoon);
     private RecordStore records;
     private Runnable onWork = () -> {};
+    private boolean isPublicationScheduled;
+    private volatile HintTotals.OfShard published = new HintTotals.OfShard(List.of(), 0, true);
 
     /** The dependencies of a shard's hints. All are confined to the shard's event loop. */
     public record Ports(Clock clock, Timers timers, HandoffMetrics metrics, DuePartitions duePartitions) {}
@@ -71,6 +73,7 @@ public final class Hints implements HintStore {
 
     /** Starts counting the hints left by the previous process, one partition per event loop task. */
     public void start() {
+        publishSoon();
         countFrom(0);
     }
 
@@ -82,6 +85,24 @@ public final class Hints implements HintStore {
     /** Returns the hint counts by ascending node index. Incomplete until the initial count has finished. */
     public List<HintTarget> totalsByTarget() {
         return counts.totalsByTarget(ports.clock().wallMillis());
+    }
+
+    /** Returns the counts, which follow every change by one event loop task. Thread-safe. */
+    HintTotals.OfShard published() {
+        return published;
+    }
+
+    private void publishSoon() {
+        if (isPublicationScheduled) {
+            return;
+        }
+        isPublicationScheduled = true;
+        ports.timers().schedule(0, () -> {
+            isPublicationScheduled = false;
+            boolean isCounting =
+                    !counting.isEmpty() || !Arrays.stream(partitions).allMatch(counted::get);
+            published = new HintTotals.OfShard(totalsByTarget(), ports.clock().monotonicMillis(), isCounting);
+        });
     }
 
     /** Whether all hints are in the counts. */
@@ -135,6 +156,7 @@ public final class Hints implements HintStore {
         counting.put(partition, count);
         count.onEnd(() -> {
             counting.remove(partition);
+            publishSoon();
             if (!count.isComplete()) {
                 recountLater(partition);
             }

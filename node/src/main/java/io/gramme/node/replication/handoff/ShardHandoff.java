@@ -9,7 +9,7 @@ public final class ShardHandoff {
     private final Hints.Ports hintPorts;
     private final HintDelivery.Ports deliveryPorts;
     private final HandoffSettings settings;
-    private @Nullable Hints hints;
+    private volatile @Nullable Hints hints;
     private @Nullable HintDelivery delivery;
 
     public ShardHandoff(Hints.Ports hintPorts, HintDelivery.Ports deliveryPorts, HandoffSettings settings) {

@@ -21,7 +21,7 @@ class HintCountsPropertyTest {
     void agreesWithARecountAfterEveryChange() {
         long seed = Long.getLong("gramme.seed", 20_261_120);
         Random random = new Random(seed);
-        HintCounts counts = new HintCounts();
+        HintCounts counts = new HintCounts(() -> {});
         List<Hint> model = new ArrayList<>();
         for (int i = 0; i < CHANGES; i++) {
             if (random.nextInt(40) < 21 - model.size() / 4) {
@@ -82,7 +82,7 @@ class HintCountsPropertyTest {
 
     @Test
     void ordersPartitionsByOldestHintAndResetsTheAgeOfAnEmptiedOne() {
-        HintCounts counts = new HintCounts();
+        HintCounts counts = new HintCounts(() -> {});
         NodeSet owner = NodeSet.of(1);
         long[] createdMillis = {500, 100, 300};
         for (int partition = 0; partition < 3; partition++) {
