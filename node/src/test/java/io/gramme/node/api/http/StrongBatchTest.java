@@ -130,7 +130,7 @@ class StrongBatchTest {
     }
 
     @Test
-    void theRepeatHeaderIsTheDefaultOfOperationsWithAnIdempotencyKey() {
+    void theRepeatHeaderIsTheDefaultOfEveryChange() {
         String late = "'amount':1,'since':" + Long.MAX_VALUE + ",'idempotencyKey':";
         List<String> operations = List.of(
                 strongOp("add", late + "'a'"),
@@ -139,7 +139,7 @@ class StrongBatchTest {
 
         assertThat(client.batch("", operations, "Gramme-Repeat", "true"))
                 .extracting(StrongBatchTest::summary)
-                .containsExactly("409 too-late unknown", "409 too-late none", "200");
+                .containsExactly("409 too-late unknown", "409 too-late none", "400 invalid-parameter unknown");
         assertProblem(
                 client.send("POST /v1/batch nonsense", "Gramme-Repeat", "true"), 400, "invalid-parameter", "unknown");
     }

@@ -111,7 +111,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
     /**
      * The state that all operations of a batch share.
      *
-     * @param repeat the batch's {@code Gramme-Repeat}, the default for the {@code repeat} of operations with an id
+     * @param repeat the batch's {@code Gramme-Repeat}, the default for the {@code repeat} of its changes
      * @param copyRisk whether the batch may be one of several copies
      */
     record BatchContext(
@@ -168,10 +168,14 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
                 || (action instanceof Strong strong && strong.command().restore());
     }
 
+    /** Whether an operation names a request id or a sequence, by which its key recognises a retry. */
+    static boolean hasWriteId(JsonNode json) {
+        return json.has("idempotencyKey") || json.has("sequence");
+    }
+
     private static RetryStatus retryStatus(JsonNode json, BatchContext batch) {
-        boolean hasId = json.has("idempotencyKey") || json.has("sequence");
         return RepeatHeader.retryStatus(
-                json.path("repeat").asText(batch.repeat), hasId ? batch.copyRisk : CopyRisk.NONE);
+                json.path("repeat").asText(batch.repeat), hasWriteId(json) ? batch.copyRisk : CopyRisk.NONE);
     }
 
     private static boolean isStrong(JsonNode json, String name) throws InvalidException {
@@ -244,11 +248,11 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
                 ConditionalHeaders.ofWrite(optionalText(json, "ifMatch"), optionalText(json, "ifNoneMatch"));
         // In a batch, an invalid context takes precedence over invalid options.
         check(context.problem());
-        boolean hasWriteId = json.has("idempotencyKey") || json.has("sequence");
+        boolean hasWriteId = hasWriteId(json);
         check(RepeatHeader.validate(
                 "repeat", json.path("repeat").asText(null), hasWriteId, "idempotencyKey or sequence"));
-        if (isPatch && hasWriteId && !json.hasNonNull("repeat")) {
-            check(RepeatHeader.validate("Gramme-Repeat", batch.repeat, true, ""));
+        if (isPatch && !json.hasNonNull("repeat")) {
+            check(RepeatHeader.validate("Gramme-Repeat", batch.repeat, hasWriteId, "Idempotency-Key"));
         }
         boolean isPut = name.equals("put");
         WriteOptions writeOptions = WriteOptions.parse(
@@ -294,7 +298,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
             return new Strong(StrongCommand.GET, StrongRequest.Attempt.NO_RETRY);
         }
         Map<String, String> members = new HashMap<>();
-        if (RepeatHeader.isRepeat(batch.repeat) && json.has("idempotencyKey")) {
+        if (RepeatHeader.isRepeat(batch.repeat)) {
             members.put("repeat", "true");
         }
         for (String member : List.of("ifMatch", "ifNoneMatch", "idempotencyKey")) {

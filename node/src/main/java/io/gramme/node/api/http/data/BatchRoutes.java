@@ -180,8 +180,7 @@ public final class BatchRoutes {
         /** Starts the next operation. Returns {@code false} if an earlier operation on its key is still running. */
         private boolean tryStartNext() {
             int index = nextIndex;
-            BatchOperation operation =
-                    waiting != null ? waiting : BatchOperation.parse(operations.get(index), batchContext);
+            BatchOperation operation = waiting != null ? waiting : parse(index);
             waiting = null;
             Key key = operation.key();
             Problem problem = operation.action() instanceof BatchOperation.Invalid invalid ? invalid.problem() : null;
@@ -202,6 +201,21 @@ public final class BatchRoutes {
             phases[index] = exchange.timing().startOperation(now);
             dispatch(index, operation, key);
             return true;
+        }
+
+        /** A change without an identity of its own gets the batch's request id, qualified by its position. */
+        private BatchOperation parse(int index) {
+            JsonNode json = operations.get(index);
+            String batchId = exchange.header(Headers.IDEMPOTENCY_KEY);
+            if (batchId != null
+                    && !batchId.isBlank()
+                    && json instanceof ObjectNode operation
+                    && !operation.path("op").asText().equals("get")
+                    && !BatchOperation.hasWriteId(operation)) {
+                // No header contains a line break, so this id differs from that of every single request.
+                operation.put("idempotencyKey", batchId.strip() + "\n" + index);
+            }
+            return BatchOperation.parse(json, batchContext);
         }
 
         private @Nullable Problem checkRestore(BatchOperation operation) {

@@ -78,7 +78,7 @@ public final class SweepRoutes {
             exchange.methodNotAllowed("POST");
             return;
         }
-        Problem problem = WriteHeaders.validateSemantics(exchange);
+        Problem problem = WriteHeaders.validateClear(exchange);
         if (problem != null) {
             exchange.problem(problem);
             return;

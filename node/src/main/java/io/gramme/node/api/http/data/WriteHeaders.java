@@ -37,6 +37,14 @@ final class WriteHeaders {
                 " does not apply to a batch; use the corresponding member of each operation");
     }
 
+    /** Checks the headers of a clear, which cannot recognise a retry and would delete the keys written since. */
+    static @Nullable Problem validateClear(HttpExchange exchange) {
+        return exchange.header(Headers.IDEMPOTENCY_KEY) == null
+                ? validateSemantics(exchange)
+                : unsupported("Idempotency-Key does not apply to a clear, because a retry also deletes the keys that"
+                        + " were written since the first attempt; omit it");
+    }
+
     private static @Nullable Problem rejectAny(HttpExchange exchange, List<CharSequence> names, String reason) {
         for (CharSequence name : names) {
             if (exchange.header(name) != null) {
