@@ -328,8 +328,8 @@ public final class AsyncBucket<K, V> {
      * all keys of the current page.
      *
      * @param action called on the callback executor, one key at a time; if it throws, the listing fails
-     * @return a future that completes after the last key, or fails with {@link UnavailableException} if a page has only
-     *     partial coverage
+     * @return a future that completes after the last key, or fails with {@link UnavailableException} if a page would
+     *     omit keys
      */
     public CompletableFuture<Void> forEachKey(KeyQuery query, Consumer<? super K> action) {
         CompletableFuture<Void> done = new CompletableFuture<>();
@@ -339,7 +339,7 @@ public final class AsyncBucket<K, V> {
 
     private void forEachKey(KeyQuery query, Consumer<? super K> action, CompletableFuture<Void> done) {
         UnaryOperator<KeyPage<K>> deliver = page -> {
-            page.requireComplete().keys().forEach(action);
+            page.keys().forEach(action);
             return page;
         };
         fetchPage(query, deliver).whenComplete((page, failure) -> {

@@ -144,8 +144,7 @@ public final class AsyncLocks {
                             .toList();
                     Optional<String> next =
                             Optional.of(page.at("next").text("")).filter(cursor -> !cursor.isEmpty());
-                    return new KeyPage<>(
-                            locks, next, !"partial".equals(response.raw().header("gramme-coverage")));
+                    return ValueDecoder.completePage(response.raw(), locks, next);
                 });
     }
 

@@ -143,7 +143,7 @@ public final class Bucket<K, V> {
     /**
      * Returns a stream of all plain keys that match the query. Further pages are fetched as the stream is consumed.
      *
-     * @throws UnavailableException if a page has only partial coverage; also thrown while the stream is consumed
+     * @throws UnavailableException if a page would omit keys; also thrown while the stream is consumed
      */
     public Stream<K> allKeys(KeyQuery query) {
         return streamPages(query, this::keys);
@@ -162,11 +162,9 @@ public final class Bucket<K, V> {
 
     static <T> Stream<T> streamPages(KeyQuery query, Function<KeyQuery, KeyPage<T>> fetch) {
         return Stream.iterate(
-                        Optional.of(fetch.apply(query).requireComplete()),
+                        Optional.of(fetch.apply(query)),
                         Optional::isPresent,
-                        page -> page.get()
-                                .next()
-                                .map(next -> fetch.apply(query.from(next)).requireComplete()))
+                        page -> page.get().next().map(next -> fetch.apply(query.from(next))))
                 .flatMap(page -> page.get().keys().stream());
     }
 

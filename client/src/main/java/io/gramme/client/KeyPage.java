@@ -8,23 +8,10 @@ import java.util.Optional;
  *
  * @param keys the keys; may be few or none even if more pages follow, because the work per page is bounded
  * @param next the opaque cursor of the next page; empty on the last page
- * @param isComplete false if keys may be missing because too few owners of some partition responded
+ * @param isComplete always true, because a page that would omit keys fails with {@link UnavailableException}
  */
 public record KeyPage<K>(List<K> keys, Optional<String> next, boolean isComplete) {
     public KeyPage {
         keys = List.copyOf(keys);
-    }
-
-    /**
-     * Returns this page if it has full coverage.
-     *
-     * @throws UnavailableException if keys may be missing
-     */
-    KeyPage<K> requireComplete() {
-        if (!isComplete) {
-            throw new UnavailableException(Failure.local(
-                    "partial-coverage", "too few owners of some partition responded", Outcome.NONE, true));
-        }
-        return this;
     }
 }

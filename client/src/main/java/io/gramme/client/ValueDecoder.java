@@ -103,7 +103,16 @@ final class ValueDecoder {
             keys.add(entryDecoder.apply(entry));
         }
         Optional<String> next = Optional.of(page.at("cursor").text("")).filter(cursor -> !cursor.isEmpty());
-        return new KeyPage<>(keys, next, header(raw, "gramme-coverage").equals("full"));
+        return completePage(raw, keys, next);
+    }
+
+    /** @throws UnavailableException if the node omitted the keys of some partitions */
+    static <K> KeyPage<K> completePage(RawAnswer raw, List<K> keys, Optional<String> next) {
+        if (header(raw, "gramme-coverage").equals("partial")) {
+            throw new UnavailableException(Failure.local(
+                    "partial-coverage", "too few owners of some partition responded", Outcome.NONE, true));
+        }
+        return new KeyPage<>(keys, next, true);
     }
 
     /** Returns the key of an entry in a list. */

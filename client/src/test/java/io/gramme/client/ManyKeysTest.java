@@ -65,11 +65,11 @@ class ManyKeysTest {
     }
 
     @Test
-    void aPageReportsPartialCoverage() {
+    void aPageWithPartialCoverageFails() {
         VirtualWire wire =
                 wire(request -> ScriptedResult.response(1, 200, Map.of("gramme-coverage", "partial"), "{\"keys\":[]}"));
-        assertThat(wire.run(bucket(client(wire)).async().keys(KeyQuery.all())).join())
-                .isEqualTo(new KeyPage<>(List.of(), Optional.empty(), false));
+        assertThat(wire.run(bucket(client(wire)).async().keys(KeyQuery.all())).exceptionNow())
+                .isInstanceOf(UnavailableException.class);
     }
 
     @Test

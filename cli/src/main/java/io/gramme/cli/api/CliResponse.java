@@ -93,12 +93,18 @@ public record CliResponse(URI baseUri, int status, Map<String, String> headers, 
 
     /** The problem type of an error response, or an empty string. */
     public String problemType() {
-        if (isSuccess()) {
-            return "";
-        }
+        String typeUri = problemMember("type");
+        return typeUri.substring(typeUri.lastIndexOf('/') + 1);
+    }
+
+    /** The code that distinguishes the causes of a problem type, or an empty string. */
+    public String problemCode() {
+        return problemMember("code");
+    }
+
+    private String problemMember(String name) {
         try {
-            String typeUri = Json.read(body).path("type").asText();
-            return typeUri.substring(typeUri.lastIndexOf('/') + 1);
+            return isSuccess() ? "" : Json.read(body).path(name).asText();
         } catch (IOException | IllegalArgumentException e) {
             return "";
         }
@@ -238,6 +244,8 @@ public record CliResponse(URI baseUri, int status, Map<String, String> headers, 
     private static @Nullable String remedy(String type, String code) {
         if (code.equals(CERTIFICATE_REQUIRED)) {
             return TlsFailures.CERTIFICATE_REMEDY;
+        } else if (code.equals(DocumentSupport.CONSENT_REQUIRED)) {
+            return "choose an unused bucket, or confirm with --yes";
         } else if (code.equals(NO_VOTER_MAJORITY)) {
             return "gramme cluster status, then start the nodes that are down;"
                     + " if they are permanently lost: gramme cluster recover --help";

@@ -13,6 +13,9 @@ public final class DocumentSupport {
     /** The value of the bucket setting {@code siblings} that makes the bucket's values documents. */
     public static final String MERGE = "merge";
 
+    /** The problem code of a change of {@code siblings} that may discard values, and lacks consent. */
+    public static final String CONSENT_REQUIRED = "consent-required";
+
     private static final String UPGRADE_REMEDY = "upgrade all nodes, then run gramme cluster upgrade";
     private static final int METHOD_NOT_ALLOWED = 405;
 
@@ -20,6 +23,11 @@ public final class DocumentSupport {
 
     public static String settingsPath(String bucket) {
         return "/v1/buckets/" + KeyName.percentEncode(bucket);
+    }
+
+    /** The path for a change of settings, which may leave one value of each key if {@code discardsSiblings}. */
+    public static String settingsPath(String bucket, boolean discardsSiblings) {
+        return settingsPath(bucket) + (discardsSiblings ? "?discardSiblings=true" : "");
     }
 
     /**

@@ -94,6 +94,9 @@ public final class ExportCommand implements Callable<Integer> {
     @Mixin
     RecordOptions records = new RecordOptions();
 
+    @Mixin
+    PartialOption partial = new PartialOption();
+
     /** Whether the list includes items. Older nodes reject that parameter, and the cursors that depend on it. */
     private boolean withItems;
 
@@ -207,12 +210,12 @@ public final class ExportCommand implements Callable<Integer> {
     }
 
     /** The checkpoint to resume from; empty to start at the first key. */
-    private Properties loadCheckpoint(Path partial) throws IOException {
-        if (checkpoint == null || !Files.exists(partial)) {
+    private Properties loadCheckpoint(Path incomplete) throws IOException {
+        if (checkpoint == null || !Files.exists(incomplete)) {
             return new Properties();
         }
         Properties saved = checkpoint.load(MAX_RESUME_AGE);
-        if (!ResumeCheckpoint.tailHash(partial, countIn(saved, "bytes")).equals(saved.getProperty("end"))) {
+        if (!ResumeCheckpoint.tailHash(incomplete, countIn(saved, "bytes")).equals(saved.getProperty("end"))) {
             return new Properties();
         }
         if (Boolean.parseBoolean(saved.getProperty("withItems")) != withItems) {
@@ -241,7 +244,7 @@ public final class ExportCommand implements Callable<Integer> {
     private boolean mayHaveKeys(@Nullable String keyPrefix, boolean withPlain, boolean withOthers) {
         Predicate<Pager.Scope> mayHaveKeys = scope -> {
             // Only its value identifies a lock.
-            Pager pager = Pager.ofKeys(cli, bucket, keyPrefix, scope == Pager.Scope.STRONG_IF_SUPPORTED, scope);
+            Pager pager = pager(keyPrefix, scope == Pager.Scope.STRONG_IF_SUPPORTED, scope);
             while (pager.hasNext()) {
                 if (!pager.next().valueStream().allMatch(key -> GetCommand.isLock(key.at("/siblings/0")))) {
                     return true;
@@ -252,6 +255,10 @@ public final class ExportCommand implements Callable<Integer> {
         boolean hasItems = withOthers && ItemsProbe.supportsItems(cli, bucket);
         return (withPlain && mayHaveKeys.test(hasItems ? Pager.Scope.PLAIN_AND_ITEMS : Pager.Scope.PLAIN))
                 || (withOthers && mayHaveKeys.test(Pager.Scope.STRONG_IF_SUPPORTED));
+    }
+
+    private Pager pager(@Nullable String keyPrefix, boolean values, Pager.Scope scope) {
+        return Pager.ofKeys(cli, new Pager.Keys(bucket, keyPrefix, scope, partial.isAllowed()), values);
     }
 
     private boolean mayHaveAnyKeys() {
@@ -375,7 +382,7 @@ public final class ExportCommand implements Callable<Integer> {
             Pager.Scope scope, OutputStream out, @Nullable RecordWriter writer, Properties saved, ProgressBar bar)
             throws IOException {
         boolean isOptional = scope == Pager.Scope.STRONG && !onlyStrong;
-        Pager pager = Pager.ofKeys(cli, bucket, prefix, true, isOptional ? Pager.Scope.STRONG_IF_SUPPORTED : scope)
+        Pager pager = pager(prefix, true, isOptional ? Pager.Scope.STRONG_IF_SUPPORTED : scope)
                 .from(saved.getProperty(cursorProperty(scope)), Long.MAX_VALUE);
         long totalBefore = total();
         while (pager.hasNext()) {

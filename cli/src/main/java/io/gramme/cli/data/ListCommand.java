@@ -48,13 +48,17 @@ public final class ListCommand implements Callable<Integer> {
             description = "Lists strong keys and locks instead of plain keys. The list is not linearizable.")
     boolean strong;
 
+    @Mixin
+    PartialOption partial = new PartialOption();
+
     public ListCommand(CliContext cli) {
         this.cli = cli;
     }
 
     @Override
     public Integer call() {
-        Pager pager = pages.applyTo(Pager.ofKeys(cli, bucket, prefix, values, scope()));
+        Pager pager =
+                pages.applyTo(Pager.ofKeys(cli, new Pager.Keys(bucket, prefix, scope(), partial.isAllowed()), values));
         ObjectNode document = Json.object().put("bucket", bucket);
         ArrayNode keys = document.putArray("keys");
         while (pager.hasNext()) {
@@ -73,7 +77,7 @@ public final class ListCommand implements Callable<Integer> {
             cli.console()
                     .suggestNext("gramme list " + ShellQuoting.quoteIfNeeded(bucket) + prefixOption
                             + (values ? " --values" : "") + (items ? " --items" : "") + (strong ? " --strong" : "")
-                            + " --cursor " + nextCursor);
+                            + (partial.isAllowed() ? " --allow-partial" : "") + " --cursor " + nextCursor);
         } else if (keys.isEmpty() && fullCoverage && pages.cursor == null) {
             reportEmpty();
         }

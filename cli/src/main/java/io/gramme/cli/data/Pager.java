@@ -9,6 +9,8 @@ import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.QueryStringBuilder;
 import io.gramme.cli.api.RetryPolicy;
 import io.gramme.cli.api.StrongSupport;
+import io.gramme.cli.command.CommandFailure;
+import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.output.Json;
 import io.gramme.client.transport.StoredJson;
 import java.io.IOException;
@@ -50,6 +52,7 @@ public final class Pager {
 
     private final String field;
     private final Source source;
+    private final boolean allowsPartial;
     private long remaining = Long.MAX_VALUE;
     private @Nullable String cursor;
     private boolean started;
@@ -59,22 +62,42 @@ public final class Pager {
 
     /** @param field the member of a page that holds its entries */
     public Pager(String field, Source source) {
+        this(field, false, source);
+    }
+
+    /** @param allowsPartial whether a page may lack the keys of some partitions; the source must ask for that too */
+    public Pager(String field, boolean allowsPartial, Source source) {
         this.field = field;
+        this.allowsPartial = allowsPartial;
         this.source = source;
     }
 
-    /** Lists a bucket's keys, one partition after another. */
+    /**
+     * The keys of a list.
+     *
+     * @param allowsPartial whether to omit the partitions that cannot be read, instead of failing
+     */
+    record Keys(String bucket, @Nullable String prefix, Scope scope, boolean allowsPartial) {}
+
+    /** Lists all of a bucket's keys that have the prefix, or fails. */
     static Pager ofKeys(CliContext cli, String bucket, @Nullable String prefix, boolean values, Scope scope) {
+        return ofKeys(cli, new Keys(bucket, prefix, scope, false), values);
+    }
+
+    /** Lists a bucket's keys, one partition after another. */
+    static Pager ofKeys(CliContext cli, Keys keys, boolean values) {
+        Scope scope = keys.scope();
         boolean strong = scope == Scope.STRONG || scope == Scope.STRONG_IF_SUPPORTED;
-        return new Pager("keys", (limit, cursor) -> {
+        return new Pager("keys", keys.allowsPartial(), (limit, cursor) -> {
             QueryStringBuilder query = new QueryStringBuilder()
-                    .add("prefix", prefix)
+                    .add("prefix", keys.prefix())
                     .add("limit", values ? Math.min(limit, VALUES_PAGE_SIZE) : limit)
                     .add("cursor", cursor)
                     .add("values", values ? "true" : null)
                     .add("items", scope == Scope.PLAIN_AND_ITEMS ? "true" : null)
+                    .add("partial", keys.allowsPartial() ? "allow" : null)
                     .add("timeout", cli.timeout);
-            CliResponse response = fetch(cli, keysPath(bucket, strong) + query);
+            CliResponse response = fetch(cli, keysPath(keys.bucket(), strong) + query);
             if (scope == Scope.STRONG_IF_SUPPORTED && cursor == null && StrongSupport.isUnsupported(response)) {
                 return null;
             }
@@ -111,9 +134,10 @@ public final class Pager {
                 .send((number, headers) -> cli.http(TIMEOUT).send(cli.baseUris(), CliRequest.get(path)));
     }
 
-    /** Whether a page lacks the keys of some partitions. */
+    /** Whether a page lacks the keys of some partitions, or failed because it would. */
     public static boolean isPartial(CliResponse page) {
-        return "partial".equals(page.header("Gramme-Coverage"));
+        return "partial".equals(page.header("Gramme-Coverage"))
+                || page.problemCode().equals("partial-list");
     }
 
     /** Starts at a cursor, or else at the first page, and stops after {@code limit} entries. */
@@ -131,6 +155,12 @@ public final class Pager {
     public JsonNode next() {
         started = true;
         CliResponse response = source.page(Math.min(remaining, MAX_PAGE_SIZE), cursor);
+        if (response != null && !allowsPartial && isPartial(response)) {
+            throw new CommandFailure(
+                    ExitCodes.UNAVAILABLE,
+                    "the bucket cannot be listed completely, because too few owners of some partitions responded",
+                    "gramme cluster status; with --allow-partial, list, lock list and export omit those partitions");
+        }
         ObjectNode page = response == null ? Json.object() : (ObjectNode) parse(response.orFail());
         // The lists of keys of older nodes have no member next.
         String next = page.path(field.equals("keys") ? "cursor" : "next").asText("");

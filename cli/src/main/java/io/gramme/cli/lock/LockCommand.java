@@ -15,6 +15,7 @@ import io.gramme.cli.api.StrongSupport;
 import io.gramme.cli.command.CommandFailure;
 import io.gramme.cli.command.ExitCodes;
 import io.gramme.cli.data.Pager;
+import io.gramme.cli.data.PartialOption;
 import io.gramme.cli.output.Json;
 import io.gramme.cli.output.TextTable;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -70,10 +72,12 @@ public final class LockCommand {
             @Parameters(paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Option(names = "--prefix", paramLabel = "TEXT", description = "Lists only names with this prefix.")
                     @Nullable
-                    String prefix) {
+                    String prefix,
+            @Mixin PartialOption partial) {
         ObjectNode document = Json.object().put("bucket", bucket);
         ArrayNode locks = document.putArray("locks");
-        Pager pager = new Pager("locks", (limit, cursor) -> fetchPage(bucket, prefix, limit, cursor));
+        Pager pager = new Pager(
+                "locks", partial.isAllowed(), (limit, cursor) -> fetchPage(bucket, prefix, partial, limit, cursor));
         while (pager.hasNext()) {
             pager.next().forEach(locks::add);
         }
@@ -88,11 +92,13 @@ public final class LockCommand {
         return fullCoverage ? ExitCodes.OK : ExitCodes.UNAVAILABLE;
     }
 
-    private CliResponse fetchPage(String bucket, @Nullable String prefix, long limit, @Nullable String cursor) {
+    private CliResponse fetchPage(
+            String bucket, @Nullable String prefix, PartialOption partial, long limit, @Nullable String cursor) {
         QueryStringBuilder query = new QueryStringBuilder()
                 .add("prefix", prefix)
                 .add("limit", limit)
                 .add("cursor", cursor)
+                .add("partial", partial.isAllowed() ? "allow" : null)
                 .add("timeout", cli.timeout);
         return StrongSupport.requireSupported(Pager.fetch(cli, LOCKS_ROUTE + KeyName.percentEncode(bucket) + query));
     }

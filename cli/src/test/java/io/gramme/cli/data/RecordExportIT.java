@@ -195,7 +195,8 @@ class RecordExportIT {
         assertThat(file).hasContent("old");
 
         node.on(LIST, 200, Map.of("Gramme-Coverage", "partial"), expand("{`keys`:[]}"));
-        assertThat(export(link, "-y").err()).contains("is unchanged");
+        assertThat(export(link, "-y").err()).contains("cannot be listed completely");
+        assertThat(export(link, "-y", "--allow-partial").err()).contains("is unchanged");
         assertThat(file).hasContent("old");
 
         givenKeys(entry("a", "4711"));

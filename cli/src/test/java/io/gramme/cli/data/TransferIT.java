@@ -290,7 +290,7 @@ class TransferIT {
         node.on("GET /v1/kv/b", 200, headers, page);
         node.enqueue("GET /v1/kv/b", 503, Map.of("Retry-After", "0"), "{\"type\":\"x/overloaded\"}");
         Path file = dir.resolve("out.ndjson");
-        assertThat(run("export", "b", file.toString())).isEqualTo(ExitCodes.UNAVAILABLE);
+        assertThat(run("export", "b", file.toString(), "--allow-partial")).isEqualTo(ExitCodes.UNAVAILABLE);
         node.on("GET /v1/kv/b", 200, Map.of(), "{\"keys\":[],\"cursor\":null}");
         return file;
     }

@@ -128,13 +128,13 @@ class ListByNameTest {
         fixture.cluster.nodes().stop(3);
         fixture.cluster.run(Duration.ofSeconds(30));
 
-        Response page = http.get("/v1/kv/chat");
+        Response page = http.get("/v1/kv/chat?partial=allow");
 
         assertThat(page.header("Gramme-Coverage")).isEqualTo("partial");
         assertThat(assertOk(page).findValuesAsText("key"))
                 .hasSizeBetween(1, 39)
                 .containsExactlyInAnyOrderElementsOf(readable);
-        assertThat(http.request("GET", "/v1/kv/chat?items=true", ACCEPT_LINES, new byte[0])
+        assertThat(http.request("GET", "/v1/kv/chat?items=true&partial=allow", ACCEPT_LINES, new byte[0])
                         .header("Gramme-Coverage"))
                 .isEqualTo("partial");
         assertThat(http.get("/v1/kv/chat?r=1").header("Gramme-Coverage")).isEqualTo("full");
@@ -149,7 +149,7 @@ class ListByNameTest {
         fixture.intercept((node, message) ->
                 message instanceof ReplicaMessage.ReadAbsent ? new ReplicaMessage.ReadUnreadable(false) : message);
 
-        Response page = fixture.cluster.data(0).get("/v1/kv/chat?items=true");
+        Response page = fixture.cluster.data(0).get("/v1/kv/chat?items=true&partial=allow");
 
         assertThat(assertOk(page).findValuesAsText("sort")).containsExactly("a", "c");
         assertThat(page.header("Gramme-Coverage")).isEqualTo("partial");

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** {@code partial=fail} and {@code next} on lists of keys and locks. */
+/** {@code partial} and {@code next} on lists of keys and locks. */
 class PartialListTest {
     private static final List<String> LISTS = List.of("GET /v1/kv/b", "GET /v1/strong/b", "GET /v1/locks/b");
 
@@ -15,18 +15,24 @@ class PartialListTest {
     private final SimHttpClient client = new SimHttpClient(cluster.data(0));
 
     @Test
-    void aPageThatWouldOmitKeysFailsOnRequest() {
+    void aPageThatWouldOmitKeysFailsUnlessTheCallerAllowsThat() {
         cluster.nodes().stop(2);
         cluster.nodes().stop(3);
         cluster.run(Duration.ofSeconds(30));
 
         for (String list : LISTS) {
-            assertThat(client.expect(200, list).header("Gramme-Coverage")).isEqualTo("partial");
+            assertThat(client.expect(200, list + "?partial=allow").header("Gramme-Coverage"))
+                    .isEqualTo("partial");
+            assertThat(client.expectRejected(503, "not-enough-replicas", list)
+                            .json()
+                            .path("code")
+                            .asText())
+                    .isEqualTo("partial-list");
             client.expectRejected(503, "not-enough-replicas", list + "?partial=fail");
             client.expectRejected(400, "invalid-parameter", list + "?partial=true");
         }
-        client.expectRejected(
-                503, "not-enough-replicas", "GET /v1/kv/b?partial=fail", "Accept", "application/x-ndjson");
+        client.expectRejected(503, "not-enough-replicas", "GET /v1/kv/b", "Accept", "application/x-ndjson");
+        client.expectRejected(503, "not-enough-replicas", "GET /v1/count/b");
     }
 
     @Test
@@ -37,9 +43,10 @@ class PartialListTest {
         }
 
         for (String list : LISTS) {
-            Response page = client.expect(200, list + "?limit=1&partial=fail");
+            Response page = client.expect(200, list + "?limit=1&partial=allow");
             assertThat(page.header("Link"))
-                    .contains("&partial=fail&cursor=" + page.json().path("next").asText() + ">");
+                    .contains(
+                            "&partial=allow&cursor=" + page.json().path("next").asText() + ">");
         }
         JsonNode lastLine = SimFeed.lines(client.expect(200, "GET /v1/kv/b?limit=1", "Accept", "application/x-ndjson"))
                 .get(1);

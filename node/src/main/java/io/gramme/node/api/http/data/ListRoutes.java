@@ -28,6 +28,7 @@ import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.Selection;
 import io.gramme.node.store.causality.Content;
 import io.gramme.node.store.causality.LiveView;
+import io.gramme.ring.Epoch;
 import io.vertx.core.http.HttpHeaders;
 import java.util.List;
 import java.util.Objects;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * {@code GET /v1/kv/{bucket}}, {@code /v1/strong/{bucket}} and {@code /v1/locks/{bucket}}: lists a bucket's keys, as
  * one page or as a stream of JSON lines. Keys come partition by partition, so their order is effectively random. The
  * work per page is bounded, so a page may be short, or empty with a cursor. If some partitions could not be read, the
- * coverage is {@code partial}, or the page fails if the request has {@code partial=fail}.
+ * page fails, unless the request has {@code partial=allow}.
  */
 final class ListRoutes {
     static final String COVERAGE = "Gramme-Coverage";
@@ -51,6 +52,13 @@ final class ListRoutes {
     private static final Set<String> LOCK_PARAMETERS = Set.of("prefix", "limit", "cursor", "timeout", "partial");
     private static final List<String> PAGE_TYPES = List.of(Headers.JSON.toString());
     private static final List<String> PAGE_AND_STREAM_TYPES = List.of(Headers.JSON.toString(), JsonLines.TYPE);
+
+    private static final Problem WOULD_OMIT_KEYS = Problem.of(RequestFailure.of(
+                    RequestFailure.Reason.NOT_ENOUGH_REPLICAS,
+                    Outcome.NONE,
+                    "the page would omit keys, because too few of their owners responded; retry with the same cursor,"
+                            + " or accept the omissions with partial=allow"))
+            .withCode("partial-list");
 
     private final DataServices services;
     private final ListCursorCodec cursors;
@@ -94,14 +102,14 @@ final class ListRoutes {
     void listLocks(HttpExchange exchange, byte[] bucket) {
         Query query = PageParameters.query(exchange, LOCK_PARAMETERS);
         Selection.OfBucket selection = Selection.OfBucket.ofStrong(bucket, query.bytes("prefix"));
-        boolean mustBeFull = mustBeFull(query);
+        boolean allowsPartial = allowsPartial(query);
         PageParameters parameters = PageParameters.ofBucket(services, cursors, query, selection);
         if (StrongCalls.rejectIfInvalid(exchange, parameters.problem(), StrongOptions.checkNoContext(exchange))) {
             return;
         }
         ListRequest request =
                 parameters.request(exchange, PageParameters.DEFAULT_LIMIT, Detail.VALUES, new RequestTimeline());
-        respondPage(exchange, request, mustBeFull, (json, page) -> {
+        respondPage(exchange, request, allowsPartial, (json, page) -> {
             ArrayNode locks = json.putArray("locks");
             for (ListedKey listed : page.keys()) {
                 LiveView view = listed.view();
@@ -111,14 +119,14 @@ final class ListRoutes {
                 }
             }
             if (page.next() != null) {
-                json.put("next", putNextLink(exchange, request, mustBeFull ? "&partial=fail" : "", page.next()));
+                json.put("next", putNextLink(exchange, request, allowsPartial ? "&partial=allow" : "", page.next()));
             }
         });
     }
 
     private void list(HttpExchange exchange, Query query, Selection.OfBucket selection) {
         Detail detail = query.flag("values") ? Detail.VALUES : Detail.NAMES;
-        boolean mustBeFull = mustBeFull(query);
+        boolean allowsPartial = allowsPartial(query);
         PageParameters parameters = PageParameters.ofBucket(services, cursors, query, selection);
         List<String> offered = exchange.canStream() ? PAGE_AND_STREAM_TYPES : PAGE_TYPES;
         String type = Negotiation.best(exchange.header(HttpHeaders.ACCEPT), offered);
@@ -131,36 +139,41 @@ final class ListRoutes {
             ListRequest request =
                     parameters.request(exchange, PageParameters.DEFAULT_LIMIT, detail, new RequestTimeline());
             if (type.equals(JsonLines.TYPE) && !exchange.isHead()) {
-                new Stream(exchange, request, parameters.limit(), mustBeFull).requestPage(request.from());
+                new Stream(exchange, request, parameters.limit(), allowsPartial).requestPage(request.from());
             } else {
-                respondKeys(exchange, selection, request, mustBeFull);
+                respondKeys(exchange, selection, request, allowsPartial);
             }
         }
     }
 
-    private static boolean mustBeFull(Query query) {
-        return query.selects("partial", "allow", "fail");
+    private static boolean allowsPartial(Query query) {
+        return query.selects("partial", "fail", "allow");
     }
 
-    private static ListResult checkCoverage(ListResult result, boolean mustBeFull) {
-        if (mustBeFull && result instanceof Page page && page.omissions() > 0) {
-            return RequestFailure.of(
-                    RequestFailure.Reason.NOT_ENOUGH_REPLICAS,
-                    Outcome.NONE,
-                    "the page would omit keys, because too few of their owners responded; retry with the same cursor, or accept the omissions with partial=allow");
-        }
-        return result;
+    /** Returns the problem of a page that failed or would omit keys unasked, and {@code null} for any other page. */
+    private static @Nullable Problem problemOf(ListResult result, boolean allowsPartial) {
+        return switch (result) {
+            case RequestFailure failure -> Problem.of(failure);
+            case Page page -> allowsPartial || page.omissions() == 0 ? null : WOULD_OMIT_KEYS;
+        };
+    }
+
+    private static Epoch epochOf(ListResult result) {
+        return switch (result) {
+            case RequestFailure failure -> failure.epoch();
+            case Page page -> page.epoch();
+        };
     }
 
     private void respondKeys(
-            HttpExchange exchange, Selection.OfBucket selection, ListRequest request, boolean mustBeFull) {
-        respondPage(exchange, request, mustBeFull, (json, page) -> {
+            HttpExchange exchange, Selection.OfBucket selection, ListRequest request, boolean allowsPartial) {
+        respondPage(exchange, request, allowsPartial, (json, page) -> {
             ArrayNode keys = json.putArray("keys");
             page.keys().forEach(listed -> keys.add(document(listed, exchange.encoding())));
             if (page.next() != null) {
                 String flags = (request.detail() == Detail.VALUES ? "&values=true" : "")
                         + (selection.items() ? "&items=true" : "")
-                        + (mustBeFull ? "&partial=fail" : "");
+                        + (allowsPartial ? "&partial=allow" : "");
                 String cursor = putNextLink(exchange, request, flags, page.next());
                 json.put("cursor", cursor)
                         .put("next", cursor)
@@ -171,23 +184,25 @@ final class ListRoutes {
 
     /** @param entryWriter adds the page's entries and its cursor to the response */
     private void respondPage(
-            HttpExchange exchange, ListRequest request, boolean mustBeFull, BiConsumer<ObjectNode, Page> entryWriter) {
+            HttpExchange exchange,
+            ListRequest request,
+            boolean allowsPartial,
+            BiConsumer<ObjectNode, Page> entryWriter) {
         byte[] bucket = request.selection().bucket();
         exchange.timing().markDispatched(bucket, null);
-        services.coordinator().list(request, exchange.withErrorResponse(listed -> {
-            ListResult result = checkCoverage(listed, mustBeFull);
-            if (result instanceof Page page) {
-                exchange.setEpoch(page.epoch());
-                exchange.setHeader(COVERAGE, page.omissions() == 0 ? "full" : "partial");
-                ObjectNode json = Json.object();
-                Json.putBytes(json, "bucket", bucket);
-                entryWriter.accept(json, page);
-                exchange.json(200, json);
-            } else {
-                RequestFailure failure = (RequestFailure) result;
-                exchange.setEpoch(failure.epoch());
-                exchange.problem(Problem.of(failure));
+        services.coordinator().list(request, exchange.withErrorResponse(result -> {
+            exchange.setEpoch(epochOf(result));
+            Problem problem = problemOf(result, allowsPartial);
+            if (problem != null) {
+                exchange.problem(problem);
+                return;
             }
+            Page page = (Page) result;
+            exchange.setHeader(COVERAGE, page.omissions() == 0 ? "full" : "partial");
+            ObjectNode json = Json.object();
+            Json.putBytes(json, "bucket", bucket);
+            entryWriter.accept(json, page);
+            exchange.json(200, json);
         }));
     }
 
@@ -220,17 +235,17 @@ final class ListRoutes {
         private final HttpExchange exchange;
         private final ListRequest request;
         private final @Nullable Integer limit;
-        private final boolean mustBeFull;
+        private final boolean allowsPartial;
         private @Nullable JsonLines lines;
         private int keysSent;
         private int unreadPartitions;
 
         /** @param limit the total number of keys, or {@code null} for all */
-        Stream(HttpExchange exchange, ListRequest request, @Nullable Integer limit, boolean mustBeFull) {
+        Stream(HttpExchange exchange, ListRequest request, @Nullable Integer limit, boolean allowsPartial) {
             this.exchange = exchange;
             this.request = request;
             this.limit = limit;
-            this.mustBeFull = mustBeFull;
+            this.allowsPartial = allowsPartial;
         }
 
         void requestPage(ListPosition from) {
@@ -240,18 +255,18 @@ final class ListRoutes {
             services.coordinator()
                     .list(
                             request.forPage(from, pageLimit, request.budgetMillis()),
-                            exchange.withErrorResponse(result -> onPage(from, checkCoverage(result, mustBeFull))));
+                            exchange.withErrorResponse(result -> onPage(from, result)));
         }
 
         private void onPage(ListPosition from, ListResult result) {
-            if (result instanceof RequestFailure failure) {
-                exchange.setEpoch(failure.epoch());
+            Problem problem = problemOf(result, allowsPartial);
+            if (problem != null) {
+                exchange.setEpoch(epochOf(result));
                 if (lines == null) {
-                    exchange.problem(Problem.of(failure));
+                    exchange.problem(problem);
                 } else {
                     ObjectNode lastLine = lastLine(from);
-                    lastLine.set(
-                            "problem", Problem.of(failure).document("list", exchange.path(), exchange.requestId()));
+                    lastLine.set("problem", problem.document("list", exchange.path(), exchange.requestId()));
                     finish(lastLine);
                 }
                 return;
