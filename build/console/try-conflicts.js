@@ -195,7 +195,7 @@ async function testSiblings(driver) {
   assert.equal(await key.stored(), null);
 
   // Siblings that the bucket's new setting hides are no conflict.
-  await configure(driver, "was-kept", {siblings: "lww"});
+  await configure(driver, "was-kept?discardSiblings=true", {siblings: "lww"});
   const hidden = keyOf(driver, "kv", "was-kept/siblings");
   await hidden.show();
   await hidden.type("two", "three");
@@ -247,6 +247,16 @@ async function testSettings(driver) {
   await press("Save");
   await waitForText(/^Saved/u);
   assert.deepEqual(await stored(), {r: 3, w: 1});
+
+  // A setting that discards siblings is saved only after a warning.
+  assert.ok((await cluster.request("/v1/kv/contended/k", {method: "PUT", body: "v"})).ok);
+  await page.getByLabel("Bucket", {exact: true}).fill("contended");
+  await press("Settings");
+  await page.getByLabel("Siblings").selectOption("lww");
+  await press("Save");
+  await waitForText(/the bucket has keys, and lww permanently leaves one value/u);
+  await press("Save");
+  await waitForText(/^Saved/u);
 }
 
 /** @type {[string, (driver: Driver) => Promise<void>][]} */

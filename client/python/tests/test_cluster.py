@@ -83,6 +83,15 @@ def test_update_sets_a_ttl(db, name, kind):
     assert keys.get(name).ttl > 3600
 
 
+def test_a_bucket_with_keys_gets_lww_only_with_consent(db, name):
+    bucket = db.bucket(name)
+    bucket.put("k", 1)
+    with pytest.raises(gramme.GrammeError, match="discardSiblings"):
+        bucket.configure(siblings="lww")
+    assert bucket.configure(siblings="lww", discard_siblings=True)["siblings"] == "lww"
+    assert bucket.configure(siblings="lww")["siblings"] == "lww"
+
+
 def test_configure_takes_durations(db, name):
     configure = db.bucket(name).configure
     assert configure(ttl=3600)["ttl"] == configure(ttl=timedelta(hours=1))["ttl"] == configure(ttl="1h")["ttl"]

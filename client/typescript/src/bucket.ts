@@ -29,6 +29,7 @@ export interface BucketSettings {
   writeRegions: Regions | null;
 }
 
+const checkConfigure = only(CALL, "discardSiblings");
 const checkList = only("prefix r pageSize cursor", CALL);
 const checkStep = only("prefix", CALL);
 const checkItems = only("sort");
@@ -96,13 +97,20 @@ export class Bucket<T> extends Keyspace<T, Name> {
     return (await definition(this.#scope.cluster, route, options)) as BucketSettings;
   }
 
-  /** Changes the given settings, and returns all of them, with the nodes that have not received them yet. */
+  /**
+   * Changes the given settings, and returns all of them, with the nodes that have not received them yet. `siblings: "lww"`
+   * and `"merge"` permanently leave one value of each key, so a bucket that has keys accepts them only with
+   * `discardSiblings: true`, unless it has that setting already.
+   */
   async configure(
     settings: Partial<BucketSettings>,
-    options: CallOptions = {},
+    options: CallOptions & {discardSiblings?: boolean} = {},
   ): Promise<BucketSettings & {pendingNodes?: string[]}> {
-    const route = {method: "PATCH", path: `/v1/buckets/${this.#scope.segment}`, json: settings};
-    return (await definition(this.#scope.cluster, route, options)) as BucketSettings;
+    checkConfigure(options);
+    const {discardSiblings, ...call} = options;
+    const fields = {discardSiblings: discardSiblings === true || undefined};
+    const route = {method: "PATCH", path: `/v1/buckets/${this.#scope.segment}`, json: settings, fields};
+    return (await definition(this.#scope.cluster, route, call)) as BucketSettings;
   }
 
   #list(options: ListOptions & {r?: number}, values: true | undefined) {

@@ -62,12 +62,12 @@ const checkCreate = only("ignoreCase", CALL);
 /** Reads or changes a definition, which takes effect on all nodes before the response. */
 export async function definition(
   cluster: Cluster,
-  {method, path, json}: {method: string; path: string; json?: object},
+  {method, path, json, fields}: {method: string; path: string; json?: object; fields?: Fields},
   options: CallOptions,
 ): Promise<unknown> {
   checkCall(options);
   const contentType = json && (method === "PATCH" ? "application/merge-patch+json" : "application/json");
-  const call = request(method, path, {contentType}, json && codecs.json.encode(json));
+  const call = request(method, path, {...fields, contentType}, json && codecs.json.encode(json));
   const change = method === "GET" ? undefined : new Change("idempotent");
   return jsonOf(await cluster.send({...call, change, isUntimed: true, isSlow: true}, options));
 }

@@ -9,6 +9,14 @@ after(() => db.close());
 
 const outcomes = (results) => results.map(({value, reason}) => reason?.type ?? value);
 
+test("a bucket with keys gets lww only with consent", async () => {
+  const bucket = db.bucket(randomUUID());
+  await bucket.put("k", 1);
+  await assert.rejects(bucket.configure({siblings: "lww"}), {type: "conflict", message: /discardSiblings/u});
+  assert.equal((await bucket.configure({siblings: "lww"}, {discardSiblings: true})).siblings, "lww");
+  assert.equal((await bucket.configure({siblings: "lww"})).siblings, "lww");
+});
+
 test("an update of a document writes only the fields that it changes", async () => {
   const name = randomUUID();
   const documents = db.bucket(name);

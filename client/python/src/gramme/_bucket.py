@@ -162,13 +162,23 @@ class _Bucket(_Countable[M, V], Listable[M, V]):
 
     @operation
     def configure(
-        self, /, *, timeout: Duration | None = None, **settings: str | Duration | bool | None
+        self,
+        /,
+        *,
+        discard_siblings: bool = False,
+        timeout: Duration | None = None,
+        **settings: str | Duration | bool | None,
     ) -> Op[dict[str, Any]]:
-        """Changes some settings, such as `siblings="merge"` or `ttl=1800`, and returns all. `None` resets one."""
+        """Changes some settings, such as `siblings="merge"` or `ttl=1800`, and returns all. `None` resets one.
+
+        `siblings="lww"` and `"merge"` permanently leave one value of each key, so a bucket that has keys accepts them
+        only with `discard_siblings=True`, unless it has that setting already.
+        """
         for name, value in settings.items():
             if isinstance(value, timedelta) or (name == "ttl" and isinstance(value, (int, float))):
                 settings[name] = millis(value, name)
-        return administer(self._core, "PATCH", f"/v1/buckets/{self._scope}", dump_json(settings), timeout)
+        path = f"/v1/buckets/{self._scope}" + ("?discardSiblings=true" if discard_siblings else "")
+        return administer(self._core, "PATCH", path, dump_json(settings), timeout)
 
     @iteration
     def changes(

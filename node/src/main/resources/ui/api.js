@@ -23,6 +23,8 @@ export class RequestError extends Error {
     this.context = context;
     this.status = status;
     this.type = type;
+    /** Distinguishes the causes within a problem type. */
+    this.code = "";
   }
 }
 
@@ -110,7 +112,9 @@ export async function send(path, options = {}) {
 /** @param {number} status @param {Record<string, any>} problem */
 export function toRequestError(status, problem, context = "") {
   const detail = typeof problem.detail === "string" ? problem.detail : `the node responded with status ${status}`;
-  return new RequestError(status, String(problem.type ?? "").replace(/^.*\//u, ""), detail, context);
+  const error = new RequestError(status, String(problem.type ?? "").replace(/^.*\//u, ""), detail, context);
+  error.code = String(problem.code ?? "");
+  return error;
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Buckets and their settings. */
-import {queryNodes, fetchJson} from "./api.js";
+import {RequestError, queryNodes, fetchJson} from "./api.js";
 import {h} from "./lib/preact.module.js";
 import {mergeBudgets} from "./metrics.js";
 import {
@@ -51,6 +51,8 @@ let silentNodes = [];
 let editedBucket = null;
 /** Its settings as the user knows them, with the changes that a conflict has reported. @type {Record<string, any>} */
 let reviewed = {};
+/** The value of Siblings whose effect the operator has been warned of in this editor. */
+let warnedSiblings = "";
 
 async function load() {
   const region = sortedMembers().find(({name}) => name === localNodeName())?.region;
@@ -95,6 +97,7 @@ function settingCell(bucket, setting) {
 async function openEditor(path) {
   editedBucket = await fetchJson(`v1/buckets/${path}`);
   reviewed = {...editedBucket};
+  warnedSiblings = "";
 }
 
 /** Formats a setting for its input field. @param {Record<string, any>} bucket @param {string} setting */
@@ -173,6 +176,28 @@ async function closeEditor() {
 }
 
 /**
+ * Changes settings. It consents to discarding siblings only after the operator has seen the node's refusal.
+ * @param {string} path
+ * @param {Record<string, string | null>} body
+ */
+async function patch(path, body) {
+  const consent = body.siblings === warnedSiblings ? "?discardSiblings=true" : "";
+  try {
+    return await fetchJson(`v1/buckets/${path}${consent}`, {method: "PATCH", body});
+  } catch (error) {
+    if (!(error instanceof RequestError) || error.code !== "consent-required") {
+      throw error;
+    }
+    warnedSiblings = body.siblings ?? "";
+    const keys = error.type === "conflict" ? "has keys" : "may have keys";
+    throw new Error(
+      `Nothing was saved: the bucket ${keys}, and ${warnedSiblings} permanently leaves one value of each key that has siblings. Save again to accept that.`,
+      {cause: error},
+    );
+  }
+}
+
+/**
  * Sends only the changed settings, unless another operator has changed one of them too.
  * @param {Record<string, any>} bucket
  * @param {Record<string, string>} fields
@@ -188,7 +213,7 @@ async function save(bucket, fields) {
     const changes = conflicts.map((setting) => `${setting} to ${current[setting] ?? "the default"}`).join(", ");
     throw new Error(`Nothing was saved: another operator changed ${changes}. Save again to overwrite that.`);
   }
-  const {pendingNodes = []} = await fetchJson(`v1/buckets/${path}`, {method: "PATCH", body});
+  const {pendingNodes = []} = await patch(path, body);
   await closeEditor();
   return pendingNodes.length > 0
     ? `Saved; ${pendingNodes.join(", ")} will receive the change later.`

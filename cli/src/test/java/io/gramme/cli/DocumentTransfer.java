@@ -44,7 +44,7 @@ final class DocumentTransfer {
         Result beforeBucketSetup = runCli("import " + file + " --bucket docs-late --w 3");
         assertThat(beforeBucketSetup.code()).isZero();
         assertThat(beforeBucketSetup.err()).containsOnlyOnce("gramme bucket set docs-late siblings=merge");
-        runOk("bucket set docs-late siblings=merge");
+        runOk("bucket set docs-late siblings=merge --yes");
         checkCopy("docs-late");
         checkHandwrittenLines();
     }

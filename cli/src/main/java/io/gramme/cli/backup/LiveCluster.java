@@ -233,8 +233,8 @@ final class LiveCluster {
                 .anyMatch(usage -> usage.report().at("/buckets/0/used").asDouble() >= 1);
     }
 
-    void putSettings(String bucket, JsonNode settings) {
-        send(CliRequest.json("PUT", DocumentSupport.settingsPath(bucket), settings))
+    void putSettings(String bucket, JsonNode settings, boolean discardsSiblings) {
+        send(CliRequest.json("PUT", DocumentSupport.settingsPath(bucket, discardsSiblings), settings))
                 .orFail();
     }
 

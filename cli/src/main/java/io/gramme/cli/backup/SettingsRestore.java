@@ -214,7 +214,8 @@ final class SettingsRestore {
     }
 
     void execute() {
-        changes.forEach(cluster::putSettings);
+        // The comparison has read every key of these targets, and found none with siblings.
+        changes.forEach((target, settings) -> cluster.putSettings(target, settings, hidesSiblingsOf(target)));
     }
 
     void executePolicies(RestoreNote note, boolean hasConflicts) {

@@ -175,7 +175,7 @@ public final class BenchCommand implements Callable<Integer> {
                     "choose an unused bucket, or confirm with --yes");
         }
         ObjectNode wanted = Json.object().put("siblings", "lww").put("ttl", "1h");
-        cli.send(CliRequest.json("PUT", DocumentSupport.settingsPath(bucket), wanted))
+        cli.send(CliRequest.json("PUT", DocumentSupport.settingsPath(bucket, cli.yes), wanted))
                 .orFail();
     }
 

@@ -180,8 +180,7 @@ public final class BucketCommand {
                     "state=dropped would destroy the bucket's keys; nothing was changed",
                     "gramme bucket drop " + ShellQuoting.quoteIfNeeded(bucket));
         }
-        SiblingLoss.confirm(cli, bucket, DocumentSupport.siblingsSetting(settings));
-        CliResponse response = cli.send(CliRequest.json("PATCH", path(bucket), settings));
+        CliResponse response = SiblingLoss.patch(cli, bucket, settings);
         if (BucketPolicies.SETTINGS.stream().anyMatch(settings::hasNonNull)) {
             BucketPolicies.requireLevel(cli, response, "quota, share, state and protected");
         }

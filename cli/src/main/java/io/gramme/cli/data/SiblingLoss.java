@@ -1,9 +1,12 @@
 package io.gramme.cli.data;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gramme.cli.api.CliContext;
+import io.gramme.cli.api.CliResponse;
 import io.gramme.cli.api.ConfirmationPrompt;
 import io.gramme.cli.api.DocumentSupport;
+import io.gramme.cli.api.NodeHttp.CliRequest;
 import io.gramme.cli.api.PrintableName;
 import io.gramme.cli.command.CommandFailure;
 import java.util.ArrayList;
@@ -15,17 +18,23 @@ final class SiblingLoss {
 
     private SiblingLoss() {}
 
-    static void confirm(CliContext cli, String bucket, String setting) {
-        String loss = setting.equals("lww") || setting.equals(DocumentSupport.MERGE) ? describe(cli, bucket) : "";
-        // Once it is set, the node either keeps the setting or refuses the change.
-        if (!loss.isEmpty() && "".equals(DocumentSupport.siblingsSetting(cli, bucket))) {
-            String warning = "siblings=" + setting + " is permanent, and leaves one value of each key with siblings; "
-                    + loss + "; gramme resolve chooses that value";
-            ConfirmationPrompt.getOnTerminal(cli, warning, "set it?", "to set it");
+    /** Changes settings, and asks for consent if the node requires it. */
+    static CliResponse patch(CliContext cli, String bucket, ObjectNode settings) {
+        String setting = DocumentSupport.siblingsSetting(settings);
+        CliResponse response = send(cli, bucket, settings, cli.yes && !setting.isEmpty());
+        if (!response.problemCode().equals(DocumentSupport.CONSENT_REQUIRED)) {
+            return response;
         }
+        String warning = "siblings=" + setting + " is permanent, and leaves one value of each key with siblings; "
+                + describe(cli, bucket) + "; gramme resolve chooses that value";
+        ConfirmationPrompt.get(cli, warning, "set it?", "to set it");
+        return send(cli, bucket, settings, true);
     }
 
-    /** Returns an empty string if the bucket is known to have no siblings. */
+    private static CliResponse send(CliContext cli, String bucket, ObjectNode settings, boolean consents) {
+        return cli.send(CliRequest.json("PATCH", DocumentSupport.settingsPath(bucket, consents), settings));
+    }
+
     private static String describe(CliContext cli, String bucket) {
         List<String> affected = new ArrayList<>();
         int keys = 0;
@@ -40,8 +49,8 @@ final class SiblingLoss {
                     }
                 }
             }
-            if (affected.isEmpty() && pager.cursor() == null && pager.isCoverageFull()) {
-                return "";
+            if (affected.isEmpty() && pager.cursor() == null) {
+                return "no key has siblings at present";
             }
         } catch (CommandFailure unreadable) {
             return "the bucket could not be checked for such keys";

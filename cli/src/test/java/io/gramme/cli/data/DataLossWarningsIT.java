@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -19,10 +20,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A command that loses data as a side effect asks on a terminal, and warns a script. */
+/** A command that loses data as a side effect asks on a terminal, and warns or refuses a script. */
 class DataLossWarningsIT {
     private static final String SIBLINGS = "{'keys':[{'key':'one','siblings':[{}]},{'key':'two','siblings':[{},{}]}]}";
 
@@ -117,17 +117,34 @@ class DataLossWarningsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"set b siblings=lww", "create b siblings=merge"})
-    void aPermanentSettingThatDiscardsSiblingsNamesThem(String arguments) {
+    void aPermanentSettingThatDiscardsSiblingsNamesThemAndNeedsConsent(String arguments) {
         on("GET /v1/kv/b", SIBLINGS);
-        assertWarnsAndAsks("bucket " + arguments, "1 of the first 2 keys have siblings, such as two");
+        node.on("PATCH /v1/buckets/b", 409, Map.of(), "{\"type\":\"x/conflict\",\"code\":\"consent-required\"}");
+        String line = "bucket " + arguments;
+
+        for (Result refused : List.of(run(line), answer(line, "n\n"))) {
+            assertThat(refused.code()).isEqualTo(ExitCodes.USAGE);
+            assertThat(refused.err()).contains("1 of the first 2 keys have siblings, such as two", "--yes");
+        }
+        assertThat(consents()).isZero();
+
+        answer(line, "y\n");
+        assertThat(consents()).isEqualTo(1);
+        on("PATCH /v1/buckets/b", "{}");
+        assertThat(run(line + " --yes").code()).isZero();
+        assertThat(consents()).isEqualTo(2);
     }
 
-    @ParameterizedTest
-    @CsvSource({"lww, lww, true", "keep, '', true", "lww, '', false"})
-    void aSettingThatDiscardsNothingNeedsNoQuestion(String setting, String earlier, boolean hasSiblings) {
-        on("GET /v1/buckets/b", "{'siblings':'" + earlier + "'}");
-        on("GET /v1/kv/b", hasSiblings ? SIBLINGS : "{'keys':[{'key':'one','siblings':[{}]}]}");
-        assertThat(answer("bucket set b siblings=" + setting, "").code()).isZero();
+    private long consents() {
+        return node.requests.stream()
+                .filter(request -> request.line().contains("discardSiblings=true"))
+                .count();
+    }
+
+    @Test
+    void aSettingThatTheNodeAcceptsNeedsNoQuestion() {
+        assertThat(answer("bucket set b siblings=lww", "").code()).isZero();
+        assertThat(consents()).isZero();
     }
 
     @Test

@@ -35,7 +35,7 @@ class SnapshotOfLastWriterIT {
             int dataPort = cluster.dataPort(0);
             send(dataPort, "PUT", "/v1/kv/flags/k?timeout=30s", "the older");
             send(dataPort, "PUT", "/v1/kv/flags/k?timeout=30s", "newer");
-            send(dataPort, "PUT", "/v1/buckets/flags", "{\"siblings\":\"lww\"}");
+            send(dataPort, "PUT", "/v1/buckets/flags?discardSiblings=true", "{\"siblings\":\"lww\"}");
             assertThat(send(dataPort, "GET", "/v1/kv/flags/k?timeout=30s", "")).isEqualTo("newer");
 
             send(cluster.adminPort(0), "POST", "/v1/admin/snapshot", "{\"name\":\"one\"}");

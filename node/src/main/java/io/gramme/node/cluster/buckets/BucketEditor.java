@@ -46,6 +46,9 @@ public interface BucketEditor {
     /** The bucket is protected, and the described change could not be reversed. */
     record Protected(String change) implements EditResult {}
 
+    /** The change would set {@code siblings} to {@code lww} or {@code merge}, and may not discard siblings. */
+    record NeedsConsent() implements EditResult {}
+
     /** Returns the buckets that have settings, sorted by name in unsigned byte order. */
     List<Entry> list();
 
@@ -63,23 +66,26 @@ public interface BucketEditor {
      * @param explicit settings that supersede earlier changes at other nodes, even if their values here stay the same
      * @param change maps the current settings to the new ones, except for the policy; runs on the control loop, so that no concurrent change is lost
      * @param policy the new values of settings of the policy
+     * @param mayDiscardSiblings whether the caller has consented to a setting that leaves one value of each key, or the
+     *     bucket is known to have no keys
      */
     record Edit(
             Set<BucketSetting> explicit,
             UnaryOperator<BucketSettings> change,
-            Map<BucketPolicy.Setting, Long> policy) {}
+            Map<BucketPolicy.Setting, Long> policy,
+            boolean mayDiscardSiblings) {}
 
     /** Changes a bucket's settings. Refused if it would change {@code siblings} once set, or if too many buckets have settings. */
     void edit(byte[] bucket, Edit edit, Deadline deadline, Consumer<EditResult> onEdited);
 
-    /** Like {@link #edit}, without a change of the policy. */
+    /** Like {@link #edit}, without a change of the policy, and with consent to discard siblings. */
     default void change(
             byte[] bucket,
             Set<BucketSetting> explicit,
             UnaryOperator<BucketSettings> change,
             Deadline deadline,
             Consumer<EditResult> onEdited) {
-        edit(bucket, new Edit(explicit, change, Map.of()), deadline, onEdited);
+        edit(bucket, new Edit(explicit, change, Map.of(), true), deadline, onEdited);
     }
 
     /** Changes only the settings whose values differ from this node's. */

@@ -36,7 +36,7 @@ public final class BucketRegistry {
     private static final int ANNOUNCEMENT_KIND = 0;
 
     private static final BucketEditor.Edit RESET =
-            new BucketEditor.Edit(BucketSetting.ALL, before -> BucketSettings.NONE, Map.of());
+            new BucketEditor.Edit(BucketSetting.ALL, before -> BucketSettings.NONE, Map.of(), false);
 
     private final IntSupplier replicas;
     private final IntSupplier featureLevel;
@@ -106,7 +106,14 @@ public final class BucketRegistry {
         if (!edit.policy().isEmpty() && featureLevel.getAsInt() < FeatureLevel.TENANTS) {
             onEdited.accept(needsUpgrade(Collections.min(edit.policy().keySet()).text(), FeatureLevel.TENANTS));
         } else if (!BucketPolicy.drops(edit.policy())) {
-            change(name, edit, deadline, onEdited);
+            change(name, edit, deadline, result -> {
+                if (result instanceof BucketEditor.NeedsConsent) {
+                    // The keys may come from a client that has just chosen the same setting at another node.
+                    map.exchange(_ -> change(name, edit, deadline, onEdited));
+                } else {
+                    onEdited.accept(result);
+                }
+            });
         } else {
             // Another node may have reopened or protected the bucket.
             map.exchange(exchange -> {
@@ -172,13 +179,9 @@ public final class BucketRegistry {
         long timestamp = map.nextTimestamp();
         BucketEntry after = before.assign(timestamped, requested, timestamp)
                 .with(before.policy().assign(edit.policy(), timestamp));
-        // One edit may choose the setting and protect the bucket, or lift the protection and choose it.
-        if (setsSiblings
-                && requested.siblings() != Siblings.KEEP
-                && before.policy().effective().isProtected()
-                && after.policy().effective().isProtected()) {
-            onEdited.accept(new BucketEditor.Protected(
-                    "siblings=" + BucketRules.lowerCaseName(requested.siblings()) + ", which hides siblings for good"));
+        EditResult refusal = setsSiblings ? checkSiblingLoss(before, after, edit) : null;
+        if (refusal != null) {
+            onEdited.accept(refusal);
             return;
         }
         SortedMap<BucketName, BucketEntry> edited = map.copy();
@@ -187,6 +190,21 @@ public final class BucketRegistry {
                 edited,
                 deadline,
                 replication -> onEdited.accept(editResult(name, before, after, assigned, replication)));
+    }
+
+    /** Returns the refusal of an edit that sets {@code siblings} for the first time, or {@code null}. */
+    private static @Nullable EditResult checkSiblingLoss(
+            BucketEntry before, BucketEntry after, BucketEditor.Edit edit) {
+        if (after.siblings() == Siblings.KEEP) {
+            return null;
+        }
+        // One edit may choose the setting and protect the bucket, or lift the protection and choose it.
+        if (before.policy().effective().isProtected()
+                && after.policy().effective().isProtected()) {
+            return new BucketEditor.Protected(
+                    "siblings=" + BucketRules.lowerCaseName(after.siblings()) + ", which hides siblings for good");
+        }
+        return edit.mayDiscardSiblings() ? null : new BucketEditor.NeedsConsent();
     }
 
     private NeedsUpgrade needsUpgrade(String setting, int neededLevel) {

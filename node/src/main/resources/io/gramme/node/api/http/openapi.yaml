@@ -665,8 +665,8 @@ paths:
       description: |
         Returns one page of keys. With `Accept: application/x-ndjson`, it streams all keys, one per line, and the last line
         reports how the list ended. The work per page is bounded, so a page may be short or even empty; it has `next` (and
-        `cursor`, with the same value) if the list continues. `Gramme-Coverage: partial` (a trailer in an NDJSON response) means that fewer than R owners of
-        some partition responded, so its keys are missing.
+        `cursor`, with the same value) if the list continues. A page fails if fewer than R owners of some partition respond,
+        unless the request has `partial=allow`.
 
         The list is not sorted across partitions. To read data in order, use a collection.
       parameters:
@@ -702,7 +702,7 @@ paths:
         - {path: "/v1/kv/chat?items=true&prefix=room7", status: 200, contains: '{"key":"room7","sort":"2026-03-01T10:00"}'}
         - {path: "/v1/kv/cart?cursor=AAAA", status: 400, problem: invalid-parameter}
         - {path: /v1/kv/cart, headers: {Accept: text/html}, status: 406, problem: not-acceptable}
-        - {path: "/v1/kv/cart?limit=1&partial=fail", status: 200, contains: '"next"'}
+        - {path: "/v1/kv/cart?limit=1&partial=allow", status: 200, contains: '"next"'}
     head:
       tags: [values]
       operationId: listHead
@@ -1398,8 +1398,8 @@ paths:
       summary: Lists the held locks of a bucket, partition by partition.
       description: |
         Each page has the locks among one page of the bucket's strong keys, so it may be short or even empty; it has `next` if
-        the list continues. The list is not linearizable. `Gramme-Coverage: partial` means that no majority of some partition's
-        owners responded, so its locks are missing.
+        the list continues. The list is not linearizable. A page fails if no majority of some partition's owners responds,
+        unless the request has `partial=allow`.
       parameters:
         - $ref: "#/components/parameters/strongPrefix"
         - $ref: "#/components/parameters/pageLimit"
@@ -1464,7 +1464,8 @@ paths:
         `problem`. In a cluster of several regions, it also has `regions`, in the form of `Gramme-Regions`. With
         `application/x-ndjson`, each operation and each result is one line.
       parameters:
-        - {name: Gramme-Repeat, in: header, schema: {type: boolean}, description: "Send it whenever an operation is a repeat, so that a failure of the whole batch has the outcome `unknown`. It is also the default for the `repeat` of operations with an `idempotencyKey`."}
+        - {name: Gramme-Repeat, in: header, schema: {type: boolean}, description: "Send it whenever an operation is a repeat, so that a failure of the whole batch has the outcome `unknown`. It is also the default for the `repeat` of each change."}
+        - {name: Idempotency-Key, in: header, schema: {type: string}, description: "Identifies the batch across retries. Each change without an `idempotencyKey` or `sequence` derives its request id from this header and its position, so a retry must send the same operations in the same order."}
         - $ref: "#/components/parameters/timeout"
         - $ref: "#/components/parameters/encoding"
       requestBody:
@@ -1543,7 +1544,13 @@ paths:
         documents. Below feature level 4, `merge`, `expiryEvents`, `readRegions` and `writeRegions` fail with 409
         `older-members`. The response is sent once the settings are in effect on all nodes except those in `pendingNodes`.
 
+        `lww` and `merge` leave one value of each key that has siblings. Without `discardSiblings=true`, they therefore fail
+        with the code `consent-required` if the bucket has a plain key or item (409 `conflict`), or if the node cannot list
+        the bucket (with the problem of that list). Repeating the bucket's present setting needs no consent.
+
         Changing `quota`, `share`, `state` or `protected` needs feature level 7, and `admin` on the whole cluster.
+      parameters:
+        - $ref: "#/components/parameters/discardSiblings"
       requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Bucket"}}}}
       responses:
         "200": {$ref: "#/components/responses/Bucket"}
@@ -1563,6 +1570,8 @@ paths:
         - {path: /v1/buckets/likes, body: '{"siblings":"merge"}', status: 201, contains: '"siblings":"merge"'}
         - {path: /v1/buckets/offers, body: '{"ttl":"1h","expiryEvents":true}', status: 201, contains: '"expiryEvents":true'}
         - {path: /v1/buckets/payments, body: '{"writeRegions":"majority","readRegions":"local"}', status: 201, contains: '"writeRegions":"majority"'}
+        - {path: /v1/buckets/cart, body: '{"siblings":"lww"}', status: 409, problem: conflict, contains: consent-required}
+        - {path: "/v1/buckets/logins?discardSiblings=true", body: '{"siblings":"lww"}', status: 201}
         - {path: /v1/buckets/presence, body: '{"r":99}', status: 400, problem: invalid-parameter}
         - {path: /v1/buckets/presence, body: '{"siblings":"keep"}', status: 409, problem: conflict}
         - {path: /v1/buckets/presence, repeat: 20000, status: 413, problem: value-too-large}
@@ -1574,6 +1583,8 @@ paths:
         `{"state":"dropped"}` destroys the bucket's keys, locks and indexes, and retires its name for ever. The bucket must be
         closed and not protected, and a majority of the nodes must respond; otherwise the response is 409 `conflict`. A
         repeated drop succeeds, and any other change of a dropped bucket's settings gets 410.
+      parameters:
+        - $ref: "#/components/parameters/discardSiblings"
       requestBody: {content: {application/merge-patch+json: {schema: {$ref: "#/components/schemas/Bucket"}}}}
       responses:
         "200": {$ref: "#/components/responses/Bucket"}
@@ -2732,7 +2743,8 @@ components:
     leaseToken: {name: token, in: query, required: true, schema: {type: string}, description: The fencing token of the lease.}
     strongPrefix: {name: prefix, in: query, schema: {type: string}, description: "Lists only names with this prefix, which may be any bytes, percent-encoded."}
     encoding: {name: encoding, in: query, schema: {type: string, enum: [auto, base64]}, description: "With `base64`, each of the `siblings` in the response has its exact bytes in `base64`, never `value` or `text`."}
-    partial: {name: partial, in: query, schema: {type: string, enum: [allow, fail]}, description: "With `fail`, a page that would omit keys fails with 503 `not-enough-replicas`."}
+    discardSiblings: {name: discardSiblings, in: query, schema: {type: boolean}, description: "Consents to `siblings: lww` or `merge` on a bucket that may have keys. Each key with siblings permanently keeps one value."}
+    partial: {name: partial, in: query, schema: {type: string, enum: [allow, fail], default: fail}, description: "A page that would omit keys fails with 503 `not-enough-replicas`. With `allow`, it succeeds with `Gramme-Coverage: partial`, which is a trailer in an NDJSON response."}
     pageLimit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}, description: The maximum number of entries in the page.}
   headers:
     Version: {schema: {type: string}, description: "The version of a strong key, which grows with every change."}

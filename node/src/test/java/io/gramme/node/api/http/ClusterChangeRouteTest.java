@@ -62,8 +62,8 @@ class ClusterChangeRouteTest {
         put("/v1/kv/docs/before", "application/json", "{\"a\": 1}");
         put("/v1/kv/docs/siblings", "application/json", "{\"a\":1}");
         put("/v1/kv/docs/siblings", "application/json", "{\"b\":2}");
-        put("/v1/buckets/lww", "application/json", "{\"siblings\":\"lww\"}");
-        put("/v1/buckets/docs", "application/json", "{\"siblings\":\"merge\"}");
+        put("/v1/buckets/lww?discardSiblings=true", "application/json", "{\"siblings\":\"lww\"}");
+        put("/v1/buckets/docs?discardSiblings=true", "application/json", "{\"siblings\":\"merge\"}");
         put("/v1/kv/a/expired?ttl=1s", "text/plain", "gone");
         cluster.run(Duration.ofSeconds(5));
         send("PATCH", "/v1/kv/docs/patched", "{\"c\":3}", Map.of("Content-Type", "application/merge-patch+json"));
@@ -108,7 +108,7 @@ class ClusterChangeRouteTest {
     @ValueSource(strings = {"/v1/kv/a/k", "/v1/kv/docs/k", "/v1/strong/a/k"})
     void aDeletedKeyHasTheTimeOfItsDelete(String path) {
         cluster.withStrongKeys();
-        put("/v1/buckets/docs", "application/json", "{\"siblings\":\"merge\"}");
+        put("/v1/buckets/docs?discardSiblings=true", "application/json", "{\"siblings\":\"merge\"}");
         String cursor = SimFeed.lastCursor(cluster.data(0).get(COPY));
         put(path, "application/json", "{\"a\":1}");
         cluster.run(Duration.ofSeconds(1));

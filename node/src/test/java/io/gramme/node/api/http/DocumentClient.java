@@ -21,7 +21,7 @@ record DocumentClient(SimHttpClient http) {
 
     /** Makes {@code posts} a merge bucket. */
     DocumentClient withMergeBucket() {
-        http.expect(201, json("PUT /v1/buckets/posts {'siblings':'merge'}"));
+        http.expect(201, json("PUT /v1/buckets/posts?discardSiblings=true {'siblings':'merge'}"));
         return this;
     }
 

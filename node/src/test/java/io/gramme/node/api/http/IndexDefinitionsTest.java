@@ -125,7 +125,7 @@ class IndexDefinitionsTest {
         awaitBuilt();
         assertThat(List.of(find(2, "?eq=%5B1,null%5D"), find(2, "?eq=%5B1,2%5D")))
                 .containsExactly("k", "");
-        client(0).expect(201, "PUT /v1/buckets/b {\"siblings\":\"merge\"}");
+        client(0).expect(201, "PUT /v1/buckets/b?discardSiblings=true {\"siblings\":\"merge\"}");
         assertThat(client(2).expect(200, "GET /v1/kv/b/k").text()).isEqualTo("{\"a\":1,\"b\":2}");
         assertThat(List.of(find(2, "?eq=%5B1,null%5D"), find(2, "?eq=%5B1,2%5D")))
                 .containsExactly("", "k");

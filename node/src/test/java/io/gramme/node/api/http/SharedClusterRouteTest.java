@@ -193,7 +193,8 @@ class SharedClusterRouteTest {
         http.expect(300, "GET /v1/kv/red0/k", red);
         http.expect(200, "GET /v1/indexes/red0/city", red);
 
-        assertThat(set("red0", "'protected':false,'siblings':'lww'", root).status())
+        assertThat(set("red0?discardSiblings=true", "'protected':false,'siblings':'lww'", root)
+                        .status())
                 .isEqualTo(200);
         http.expect(200, "DELETE /v1/indexes/red0/city", red);
     }

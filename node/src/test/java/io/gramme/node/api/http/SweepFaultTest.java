@@ -40,7 +40,9 @@ class SweepFaultTest {
     }
 
     private void configureBucket(String settings) {
-        assertThat(cluster.data(0).send("PUT", "/v1/buckets/chat", settings).status())
+        assertThat(cluster.data(0)
+                        .send("PUT", "/v1/buckets/chat?discardSiblings=true", settings)
+                        .status())
                 .isEqualTo(201);
     }
 

@@ -21,6 +21,9 @@ import io.vertx.core.http.HttpHeaders;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/buckets}: reads and changes bucket settings. A bucket does not need settings to exist. */
 public final class BucketRoutes {
@@ -137,16 +140,25 @@ public final class BucketRoutes {
                             + Collections.min(policy.keySet()).text()));
             return;
         }
-        BucketEditor.Edit edit = new BucketEditor.Edit(
-                BucketSetting.matching(setting -> !patch || json.has(setting.text())),
-                before ->
-                        patch ? BucketSettingsJson.apply(before, json, replicas).settings() : document.settings(),
-                policy);
-        editor.edit(
-                bucket,
-                edit,
-                exchange.deadline(),
-                exchange.withErrorResponse(result -> respondChanged(exchange, bucket, result)));
+        Set<BucketSetting> explicit = BucketSetting.matching(setting -> !patch || json.has(setting.text()));
+        UnaryOperator<BucketSettings> change = before ->
+                patch ? BucketSettingsJson.apply(before, json, replicas).settings() : document.settings();
+        new SiblingConsent(services, exchange, bucket, refusal -> {
+                    BucketEditor.Edit edit = new BucketEditor.Edit(explicit, change, policy, refusal == null);
+                    submit(exchange, bucket, edit, refusal);
+                })
+                .decide(document.settings().siblings(), ring);
+    }
+
+    /** @param refusal the response if the edit turns out to need a consent that it lacks */
+    private void submit(HttpExchange exchange, byte[] bucket, BucketEditor.Edit edit, @Nullable Problem refusal) {
+        editor.edit(bucket, edit, exchange.deadline(), exchange.withErrorResponse(result -> {
+            if (refusal != null && result instanceof BucketEditor.NeedsConsent) {
+                exchange.problem(refusal);
+            } else {
+                respondChanged(exchange, bucket, result);
+            }
+        }));
     }
 
     private void respondChanged(HttpExchange exchange, byte[] bucket, EditResult result) {
