@@ -10,7 +10,13 @@ import io.gramme.node.base.admission.Deadline;
 import io.gramme.node.base.metrics.dropwizard.DropwizardMetrics;
 import io.gramme.node.base.runtime.sim.DiskLatency;
 import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.transport.Message;
+import io.gramme.node.cluster.transport.MessageCodec;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
+import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
+import io.gramme.node.cluster.transport.kryo.KryoCodec;
 import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -42,7 +48,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Complete simulated nodes with a merge bucket, for scripted tests of one document. Nodes {@link #A}, {@link #B} and
+ * Complete simulated nodes with one bucket, by default a merge bucket, for scripted tests of one key. Nodes {@link #A}, {@link #B} and
  * {@link #C} own it, in the order of its replica set. JSON has single quotes in place of double quotes.
  */
 public final class DocumentFixture {
@@ -56,9 +62,6 @@ public final class DocumentFixture {
     public static final Key KEY = Key.of("posts", "42");
     public static final String ABSENT = "(absent)";
 
-    private static final BucketSettings MERGE =
-            new BucketSettings(null, null, null, null, null, BucketSettings.Siblings.MERGE, null, null, null);
-
     public final SimCluster cluster;
 
     private final PurgeFixture purgeFixture;
@@ -66,14 +69,47 @@ public final class DocumentFixture {
     /** The metrics of all nodes together, across restarts. */
     private final DropwizardMetrics metrics = new DropwizardMetrics(new MetricRegistry(), "test", "test");
 
+    /** Runs once, just before the next record is sent to a replica. */
+    private Runnable beforeReplication = () -> {};
+
+    private final class WriteTrap implements MessageCodec {
+        private final MessageCodec codec = new KryoCodec();
+
+        @Override
+        public int encodeToBuffer(Message message) {
+            if (message instanceof ReplicaWrite write && write.kind() == WriteKind.FOREGROUND) {
+                Runnable trap = beforeReplication;
+                beforeReplication = () -> {};
+                trap.run();
+            }
+            return codec.encodeToBuffer(message);
+        }
+
+        @Override
+        public byte[] buffer() {
+            return codec.buffer();
+        }
+
+        @Override
+        public Message decode(byte[] bytes, int offset, int length) throws MalformedMessage {
+            return codec.decode(bytes, offset, length);
+        }
+    }
+
     /** @param settings names and values, alternating */
     public DocumentFixture(int size, String... settings) {
+        this(size, BucketSettings.Siblings.MERGE, settings);
+    }
+
+    public DocumentFixture(int size, BucketSettings.Siblings siblings, String... settings) {
+        BucketSettings bucket = new BucketSettings(null, null, null, null, null, siblings, null, null, null);
         purgeFixture = new PurgeFixture(41);
         cluster = purgeFixture.cluster;
         for (int i = 0; i < size; i++) {
             Spec spec = new Spec("n" + (i + 1), PurgeFixture.PORTS.get(i), PurgeFixture.PORTS.subList(0, size))
                     .with("storage.segment", "1MiB");
             spec.metrics = NodeMetrics.of(metrics);
+            spec.codec = WriteTrap::new;
             for (int settingIndex = 0; settingIndex < settings.length; settingIndex += 2) {
                 spec.with(settings[settingIndex], settings[settingIndex + 1]);
             }
@@ -82,12 +118,12 @@ public final class DocumentFixture {
         purgeFixture.awaitServing();
         putOwnersFirst();
         Node first = node(A).node;
-        first.control().execute(() -> first.bucketEditor(0).replace(KEY.bucket(), MERGE, Deadline.NONE, edited -> {}));
+        first.control().execute(() -> first.bucketEditor(0).replace(KEY.bucket(), bucket, Deadline.NONE, edited -> {}));
         runUntil(
                 "all nodes have the bucket",
                 () -> purgeFixture.nodes.stream()
                         .allMatch(process ->
-                                MERGE.equals(process.node.bucketViews(0).settings(KEY.bucket()))));
+                                bucket.equals(process.node.bucketViews(0).settings(KEY.bucket()))));
         run(Duration.ofSeconds(3));
     }
 
@@ -123,6 +159,7 @@ public final class DocumentFixture {
         private Preconditions conditions = Preconditions.NONE;
         private WriteRequest.RetryStatus attempt = WriteRequest.RetryStatus.FIRST;
         private boolean sequenced;
+        private boolean returnsBody;
         private long ttlMillis;
         private int budgetMillis = 2_000;
 
@@ -154,6 +191,11 @@ public final class DocumentFixture {
 
         public Write ifMatch(String etag) {
             conditions = new Preconditions(List.of(etag), false, false);
+            return this;
+        }
+
+        public Write returningBody() {
+            returnsBody = true;
             return this;
         }
 
@@ -195,7 +237,7 @@ public final class DocumentFixture {
                     mutation(node(coordinator).clock.wallMillis()),
                     context,
                     id,
-                    new WriteRequest.Options(w, null, conditions, false).withRetryStatus(attempt),
+                    new WriteRequest.Options(w, null, conditions, returnsBody).withRetryStatus(attempt),
                     "test",
                     Deadline.after(budgetMillis));
             node.control()
@@ -213,6 +255,16 @@ public final class DocumentFixture {
             runUntil("the write ends", () -> !results.isEmpty());
             assertThat(results).singleElement().isInstanceOf(expected);
             return expected.cast(results.get(0));
+        }
+
+        /** Cuts the coordinator off just before it replicates the write, and waits for the failure. */
+        public RequestFailure isHiddenAt(int node) {
+            run(Duration.ofSeconds(1));
+            beforeReplication = () -> isolate(node);
+            RequestFailure failure = failsAt(node);
+            assertThat(failure.outcome()).isNotEqualTo(Outcome.NONE);
+            assertThat(localRecord(node)).isNotNull().isNotEqualTo(localRecord((node + 1) % 3));
+            return failure;
         }
 
         public WriteResult.Written succeedsAt(int node) {
@@ -239,6 +291,10 @@ public final class DocumentFixture {
 
     public Write delete() {
         return new Write(null, "");
+    }
+
+    public ReadResult get(int node) {
+        return purgeFixture.read(node, KEY, null);
     }
 
     public LiveView read(int node) {

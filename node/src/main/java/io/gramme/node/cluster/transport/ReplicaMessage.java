@@ -2,6 +2,8 @@ package io.gramme.node.cluster.transport;
 
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Key;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Messages between a coordinator or background process and the replicas of a partition. */
 public sealed interface ReplicaMessage extends Message {
@@ -13,6 +15,8 @@ public sealed interface ReplicaMessage extends Message {
      * @param writeQuorum the W of the client write that the hint counts towards, or 0 if there is none
      * @param targetMissed the write could not reach the target replica set during a ring change
      * @param record the encoded record, opaque to the transport
+     * @param ballot the {@link Preparation#ballot} of a conditional write, or 0. An owner refuses the write if it has
+     *     promised a higher one to another coordinator
      */
     record ReplicaWrite(
             int partition,
@@ -22,7 +26,8 @@ public sealed interface ReplicaMessage extends Message {
             int writeQuorum,
             boolean targetMissed,
             Key key,
-            ValueBytes record)
+            ValueBytes record,
+            long ballot)
             implements ReplicaMessage, Request {
         public ReplicaWrite {
             WireLimits.checkPartition(partition);
@@ -30,6 +35,19 @@ public sealed interface ReplicaMessage extends Message {
             if (writeQuorum < 0 || writeQuorum > WireLimits.MAX_HINTED_FOR) {
                 throw new IllegalArgumentException("invalid write quorum: " + writeQuorum);
             }
+        }
+
+        /** Creates a write without a ballot. */
+        public ReplicaWrite(
+                int partition,
+                ReplicaSetVersion replicaSetVersion,
+                WriteKind kind,
+                int[] hintedFor,
+                int writeQuorum,
+                boolean targetMissed,
+                Key key,
+                ValueBytes record) {
+            this(partition, replicaSetVersion, kind, hintedFor, writeQuorum, targetMissed, key, record, 0);
         }
 
         /** Whether the receiver stores the record as a hint rather than as an owner. */
@@ -122,8 +140,15 @@ public sealed interface ReplicaMessage extends Message {
      *
      * @param replicaSetVersion the version of the replica sets that the sender uses
      * @param knownHash with {@link ReadMode#UNLESS_KNOWN}, the version hash of the sender's record; otherwise 0
+     * @param preparation the owner's part in a write that follows the read, or {@code null}
      */
-    record ReplicaRead(int partition, ReplicaSetVersion replicaSetVersion, ReadMode mode, long knownHash, Key key)
+    record ReplicaRead(
+            int partition,
+            ReplicaSetVersion replicaSetVersion,
+            ReadMode mode,
+            long knownHash,
+            Key key,
+            @Nullable Preparation preparation)
             implements ReplicaMessage, Request {
         public ReplicaRead {
             WireLimits.checkPartition(partition);
@@ -133,6 +158,46 @@ public sealed interface ReplicaMessage extends Message {
         public ReplicaRead(int partition, ReplicaSetVersion replicaSetVersion, ReadMode mode, Key key) {
             this(partition, replicaSetVersion, mode, 0, key);
         }
+
+        /** Creates a read that prepares no write. */
+        public ReplicaRead(int partition, ReplicaSetVersion replicaSetVersion, ReadMode mode, long knownHash, Key key) {
+            this(partition, replicaSetVersion, mode, knownHash, key, null);
+        }
+    }
+
+    /**
+     * Announces a write to an owner. Sent from feature level 9 on.
+     *
+     * @param ballot the timestamp of a conditional write, or 0. The owner promises to count no write of another
+     *     coordinator with a lower one, or refuses the read as busy if it has promised that for a higher one
+     * @param requests the fingerprints of requests. If there are any, the reply is {@link PreparedRead}
+     */
+    record Preparation(long ballot, List<Long> requests) {
+        public static final int MAX_REQUESTS = 256;
+
+        public Preparation {
+            requests = List.copyOf(requests);
+            if (ballot < 0 || requests.size() > MAX_REQUESTS) {
+                throw new IllegalArgumentException("ballot " + ballot + " with " + requests.size() + " requests");
+            }
+        }
+    }
+
+    /** A reply to a read, with the state of each of the {@link Preparation#requests}. */
+    record PreparedRead(ReadReply reply, List<RequestState> requests) implements ReplicaMessage, Reply {}
+
+    /** An owner's memory of a request, apart from the key's record. The order must never change. */
+    enum RequestState {
+        /** No other attempt was announced, or dropped from the record. */
+        NEW,
+        /** Another attempt was announced. */
+        ANNOUNCED,
+        /** The request was applied, and the record has dropped it. */
+        APPLIED,
+        /** The request is not known, but the owner has restarted since records dropped recent requests. */
+        UNKNOWN_AFTER_RESTART,
+        /** The request is not known, but the owner has had no room for some recent requests. */
+        UNKNOWN_AFTER_OVERFLOW
     }
 
     /** Whether to return the record or its digest. The codes must never change. */

@@ -7,7 +7,9 @@ import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.buckets.RegionQuorum;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.RequestId;
+import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +50,14 @@ public record WriteRequest(
     public boolean changesDocument(BucketSettings bucket) {
         return mutation instanceof Mutation.Patch
                 || (bucket.siblings() == BucketSettings.Siblings.MERGE && options.mode != Mode.RESTORE_VERBATIM);
+    }
+
+    /** Whether this write has a condition in a bucket that cannot keep the loser of two such writes. */
+    public boolean needsMajority(BucketSettings bucket, Ring ring) {
+        return !options.preconditions.isEmpty()
+                && (bucket.siblings() == BucketSettings.Siblings.LWW
+                        || bucket.siblings() == BucketSettings.Siblings.MERGE)
+                && ring.level().allows(FeatureLevel.GUARDED_WRITES);
     }
 
     /** The expiry time of the written value, or 0 for none. */
@@ -173,13 +183,13 @@ public record WriteRequest(
         }
     }
 
-    /** Determines what a document does with an identified write whose receipt it does not hold. */
+    /** Determines what a key does with an identified write that its record does not hold. */
     public enum RetryStatus {
         /** No other attempt can have been applied, so the write is new. */
         FIRST,
-        /** The write is new, but a proxy may have sent it before, which can be the cause of a failed condition. */
+        /** The write is not marked as a repeat, but its client or a proxy may have sent it before. */
         POSSIBLE_COPY,
-        /** An earlier attempt may have been applied. The write is new unless receipts were evicted recently. */
+        /** An earlier attempt may have been applied. The write is refused if the owners may have forgotten it. */
         REPEAT,
         /** Like {@link #REPEAT}, but after the retry window. The write is never treated as new. */
         LATE;

@@ -32,7 +32,7 @@ import java.util.function.Consumer;
 record StateRead(Key key, boolean fromAllOwners, Deadline deadline, RequestTimeline timeline)
         implements KeyRequest<StateRead.Result> {
     private static final ReadCore.Options WITHOUT_WRITE_BACK =
-            new ReadCore.Options(false, null, true, true, false, null);
+            new ReadCore.Options(false, null, true, true, false, null, null);
 
     /** A state or a failure. */
     sealed interface Result {}

@@ -80,7 +80,12 @@ public sealed interface DocumentEntry {
      * @param number the sender's number for the patch, or 0 for a request id
      * @param fingerprint a hash of the request's bytes
      */
-    record PatchTag(long sender, long number, long fingerprint) {}
+    record PatchTag(long sender, long number, long fingerprint) {
+        /** Identifies the patch with this tag and {@link PatchReceipt#digest}, however it was serialized. */
+        public long fingerprintWith(long digest) {
+            return RequestTag.fingerprintOf(sender, number, digest);
+        }
+    }
 
     record Increment(List<String> path, long amount) {}
 }

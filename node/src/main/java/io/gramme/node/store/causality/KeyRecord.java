@@ -12,17 +12,22 @@ import org.jspecify.annotations.Nullable;
  * @param context V
  * @param siblings D, in ascending order of dot, including tombstones
  * @param mode how concurrent writes are handled
- * @param retiredRequests superseded writes that had a request id, newest first; at most 8
+ * @param retiredRequests superseded writes that had a request id, newest first
  * @param strong the ballot, fence and receipts of a strong key; {@code null} for any other key
+ * @param marks {@code null} for a strong key, and for a record that was last written below feature level 9
  */
 public record KeyRecord(
         CausalContext context,
         List<Sibling> siblings,
         SiblingsMode mode,
         List<RetiredRequest> retiredRequests,
-        @Nullable StrongState strong) {
-    /** The maximum number of retired requests that a record remembers. */
-    public static final int MAX_RETIRED = 8;
+        @Nullable StrongState strong,
+        @Nullable RecordMarks marks) {
+    /** The maximum number of retired requests in a record, apart from those that may have a twin. */
+    public static final int MAX_RETIRED = 16;
+
+    /** The maximum number of retired requests in a record without marks. */
+    public static final int MAX_RETIRED_WITHOUT_MARKS = 8;
 
     /** A document with at most this many shares, resets and receipts is not folded. */
     public static final int MAX_UNFOLDED_ENTRIES = 32;
@@ -33,10 +38,25 @@ public record KeyRecord(
         retiredRequests = List.copyOf(retiredRequests);
     }
 
-    /** The record of a key that is not strong. */
+    /** A record without marks, of a key that is not strong. */
     public KeyRecord(
             CausalContext context, List<Sibling> siblings, SiblingsMode mode, List<RetiredRequest> retiredRequests) {
-        this(context, siblings, mode, retiredRequests, null);
+        this(context, siblings, mode, retiredRequests, null, null);
+    }
+
+    /** Returns this record with other versions. */
+    public KeyRecord with(CausalContext newContext, List<Sibling> newSiblings) {
+        return new KeyRecord(newContext, newSiblings, mode, retiredRequests, strong, marks);
+    }
+
+    /** Returns this record without its tombstones and expired values, as the base of a write that supersedes them. */
+    public KeyRecord withoutDeadVersions(long nowMillis) {
+        RetiredRequests retired = new RetiredRequests().addAll(retiredRequests);
+        siblings.stream()
+                .filter(sibling -> !sibling.content().isLiveAt(nowMillis))
+                .forEach(retired::add);
+        RetiredRequests.Retained retained = retired.retain(marks);
+        return new KeyRecord(context, liveAt(nowMillis).siblings(), mode, retained.requests(), null, retained.marks());
     }
 
     /** The record of a key that has never been seen. */
@@ -198,7 +218,7 @@ public record KeyRecord(
             result.add(shouldEmpty ? sibling.asEmptied() : sibling);
             changed |= shouldEmpty;
         }
-        return changed ? new KeyRecord(context, result, mode, retiredRequests) : null;
+        return changed ? with(context, result) : null;
     }
 
     /** Whether any version is an emptied value. */
@@ -324,7 +344,7 @@ public record KeyRecord(
         }
         CausalContext trimmedContext = context.withVector(vector.without(removed));
         CausalContext removedContext = CausalContext.of(vector.without(retained), List.of(), context.hlc());
-        return new Trimmed(new KeyRecord(trimmedContext, siblings, mode, retiredRequests), removedContext);
+        return new Trimmed(with(trimmedContext, siblings), removedContext);
     }
 
     /** See {@link #trimmed()}. */

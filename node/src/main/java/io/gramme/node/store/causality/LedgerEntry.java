@@ -103,6 +103,6 @@ public record LedgerEntry(
                     && !merged.hasLiveDotOf(actor);
         }
         CausalContext trimmedContext = merged.context().withVector(vector.without(removed));
-        return new KeyRecord(trimmedContext, merged.siblings(), merged.mode(), merged.retiredRequests());
+        return merged.with(trimmedContext, merged.siblings());
     }
 }

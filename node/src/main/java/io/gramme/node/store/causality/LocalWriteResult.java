@@ -9,10 +9,8 @@ public sealed interface LocalWriteResult {
      * @param dot the write's identifier
      * @param context the context to return to the client: the one it sent, plus the new dot
      * @param discarded the concurrent versions that LWW discarded
-     * @param hasManySiblings whether there are 25 or more siblings, which warrants a warning
      */
-    record Accepted(StoredRecord stored, Dot dot, CausalContext context, int discarded, boolean hasManySiblings)
-            implements LocalWriteResult {}
+    record Accepted(StoredRecord stored, Dot dot, CausalContext context, int discarded) implements LocalWriteResult {}
 
     /** A retry of a known write. No dot is issued; the coordinator resends the record and waits for W again. */
     record Duplicate(KeyRecord record, Dot dot, CausalContext context) implements LocalWriteResult {}

@@ -17,15 +17,18 @@ import org.jspecify.annotations.Nullable;
  *          1 actor(8) start number | record
  *          2 | record            a vote for a strong key's record
  * record = 1 mode | context | n sibling* | n retired* | [ballot | fence | receipts], the last three in mode 2 (strong)
- * sibling = flags | dot | offset from the context's timestamp | [request(16) hash(8)] | [n alias*] | content | [entry]
- * retired = request(16) hash(8) | timestamp | dot
+ *          2 mode | context | n sibling* | n retired* | marks,  from feature level 9 on
+ * sibling = flags | dot | offset from the context's timestamp | [request(16) hash(8)] | [n alias*] | [basis] | content | [entry]
  * </pre>
+ *
+ * <p>{@link RetiredRequestsCodec} and {@link RecordMarks} describe their parts.
  */
 public final class RecordCodec {
     /** The maximum number of bytes that a stored record adds to its wire format. */
     public static final int MARKER_BYTES = 20;
 
     private static final int VERSION = 1;
+    private static final int VERSION_WITH_MARKS = 2;
     private static final int TOMBSTONE = 1;
     private static final int REQUEST = 2;
     private static final int ALIASES = 4;
@@ -34,16 +37,20 @@ public final class RecordCodec {
 
     /** The sibling is an entry of a document; see {@link DocumentEntryCodec}. Written from feature level 4 on. */
     private static final int ENTRY = 16;
+    /** This flag and the next occur only in records with marks. */
+    private static final int TWIN = 32;
+
+    private static final int BASIS = 64;
 
     private static final int VOTE_PREFIX = 2;
     private static final int STRONG_MODE = 2;
     private static final int STRONG_STATE_BYTES = 64;
+    private static final int BASIS_BYTES = 10;
 
     /** Above this size of its values, a second copy of a record costs more than a second pass. */
     private static final int MAX_UNMEASURED_BYTES = 64 << 10;
 
     private static final int MIN_SIBLING_BYTES = 6;
-    private static final int MIN_RETIRED_BYTES = 29;
 
     private RecordCodec() {}
 
@@ -138,6 +145,7 @@ public final class RecordCodec {
     /** A cheap upper bound of the encoded length in bytes. */
     public static long sizeBound(KeyRecord record) {
         long bound = 32
+                + (record.marks() == null ? 0 : RecordMarks.MAX_BYTES)
                 + 28L * record.context().size()
                 + 64L * record.retiredRequests().size();
         for (Sibling sibling : record.siblings()) {
@@ -156,6 +164,7 @@ public final class RecordCodec {
     public static long sizeBound(Sibling sibling) {
         DocumentEntry entry = sibling.entry();
         return 24L * sibling.aliases().size()
+                + (sibling.basisHlc() == 0 ? 0 : BASIS_BYTES)
                 + sizeBound(sibling.content())
                 + (entry == null ? 0 : DocumentEntryCodec.sizeBound(entry));
     }
@@ -173,7 +182,8 @@ public final class RecordCodec {
     }
 
     private static int write(KeyRecord record, ByteSink sink) {
-        sink.fixed8(VERSION);
+        RecordMarks marks = record.marks();
+        sink.fixed8(marks == null ? VERSION : VERSION_WITH_MARKS);
         StrongState strong = record.strong();
         sink.fixed8(strong != null ? STRONG_MODE : record.mode() == SiblingsMode.LWW ? 1 : 0);
         ContextCodec.write(record.context(), sink);
@@ -184,11 +194,9 @@ public final class RecordCodec {
             contentBytes += writeSibling(sibling, previousActor, record.hlc(), sink);
             previousActor = sibling.dot().actor();
         }
-        sink.varint(record.retiredRequests().size());
-        for (RetiredRequest retired : record.retiredRequests()) {
-            sink.fixed64(retired.idHigh()).fixed64(retired.idLow()).fixed64(retired.valueHash());
-            sink.varint(retired.hlc());
-            ContextCodec.writeDot(0, retired.dot(), sink);
+        RetiredRequestsCodec.write(record, sink);
+        if (marks != null) {
+            marks.write(record.hlc(), sink);
         }
         if (strong != null) {
             strong.ballot().write(sink);
@@ -203,6 +211,8 @@ public final class RecordCodec {
                 | (sibling.content().emptied() ? EMPTIED : 0)
                 | (sibling.entry() != null ? ENTRY : 0)
                 | (request != null ? REQUEST : 0)
+                | (sibling.mayHaveTwin() ? TWIN : 0)
+                | (sibling.basisHlc() != 0 ? BASIS : 0)
                 | (sibling.aliases().isEmpty() ? 0 : ALIASES));
         ContextCodec.writeDot(previousActor, sibling.dot(), sink);
         sink.varint(recordHlc - sibling.hlc());
@@ -217,6 +227,9 @@ public final class RecordCodec {
                 previousAliasActor = alias.actor();
             }
         }
+        if (sibling.basisHlc() != 0) {
+            sink.varint(recordHlc - sibling.basisHlc());
+        }
         int contentStart = sink.size();
         ContentCodec.write(sibling.content(), sibling.hlc(), sink);
         if (sibling.entry() != null) {
@@ -225,28 +238,30 @@ public final class RecordCodec {
         return sibling.content().tombstone() ? 0 : sink.size() - contentStart;
     }
 
-    private static void writeRequest(RequestTag request, ByteSink sink) {
+    static void writeRequest(RequestTag request, ByteSink sink) {
         sink.fixed64(request.id().high());
         sink.fixed64(request.id().low());
         sink.fixed64(request.valueHash());
     }
 
-    private static RequestTag readRequest(ByteSource source) throws MalformedRecordException {
+    static RequestTag readRequest(ByteSource source) throws MalformedRecordException {
         return new RequestTag(new RequestId(source.fixed64(), source.fixed64()), source.fixed64());
     }
 
     private static KeyRecord read(ByteSource source) throws MalformedRecordException {
         int version = source.fixed8();
-        if (version != VERSION) {
-            throw new MalformedRecordException("record version " + version + ", known: " + VERSION);
+        boolean hasMarks = version == VERSION_WITH_MARKS;
+        if (version != VERSION && !hasMarks) {
+            throw new MalformedRecordException("record version " + version + ", known up to " + VERSION_WITH_MARKS);
         }
         int mode = source.fixed8();
-        if (mode > STRONG_MODE) {
+        if (mode > STRONG_MODE || (hasMarks && mode == STRONG_MODE)) {
             throw new MalformedRecordException("record mode " + mode);
         }
         CausalContext context = ContextCodec.read(source);
-        List<Sibling> siblings = readSiblings(context, source);
-        List<RetiredRequest> retired = readRetired(source);
+        List<Sibling> siblings = readSiblings(context, hasMarks, source);
+        List<RetiredRequest> retired = RetiredRequestsCodec.read(context, hasMarks, source);
+        RecordMarks marks = hasMarks ? RecordMarks.read(context.hlc(), source) : null;
         StrongState strong = mode == STRONG_MODE
                 ? new StrongState(StrongBallot.read(source), source.varint(), Receipts.read(source, context.hlc()))
                 : null;
@@ -254,19 +269,20 @@ public final class RecordCodec {
         if (mode != 0 && siblings.size() > 1) {
             throw new MalformedRecordException(siblings.size() + " siblings in a last-writer-wins record");
         }
-        return new KeyRecord(context, siblings, mode == 0 ? SiblingsMode.KEEP : SiblingsMode.LWW, retired, strong);
+        return new KeyRecord(
+                context, siblings, mode == 0 ? SiblingsMode.KEEP : SiblingsMode.LWW, retired, strong, marks);
     }
 
-    private static List<Sibling> readSiblings(CausalContext context, ByteSource source)
+    private static List<Sibling> readSiblings(CausalContext context, boolean hasMarks, ByteSource source)
             throws MalformedRecordException {
         int count = source.readCount(MIN_SIBLING_BYTES);
         if (count == 1) {
-            return List.of(readSibling(0, context, source));
+            return List.of(readSibling(0, context, hasMarks, source));
         }
         List<Sibling> siblings = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             Sibling previous = i == 0 ? null : siblings.get(i - 1);
-            Sibling sibling = readSibling(previous == null ? 0 : previous.dot().actor(), context, source);
+            Sibling sibling = readSibling(previous == null ? 0 : previous.dot().actor(), context, hasMarks, source);
             if (previous != null && previous.dot().compareTo(sibling.dot()) >= 0) {
                 throw new MalformedRecordException("sibling " + sibling.dot() + " out of order");
             }
@@ -275,9 +291,10 @@ public final class RecordCodec {
         return siblings;
     }
 
-    private static Sibling readSibling(long previousActor, CausalContext context, ByteSource source)
+    private static Sibling readSibling(long previousActor, CausalContext context, boolean hasMarks, ByteSource source)
             throws MalformedRecordException {
-        int flags = source.fixed8();
+        int allFlags = source.fixed8();
+        int flags = hasMarks ? allFlags & ~(TWIN | BASIS) : allFlags;
         boolean isEntry = (flags & ~TOMBSTONE) == ENTRY;
         if ((flags >= ENTRY && !isEntry) || (flags & (REQUEST | ALIASES)) == ALIASES) {
             throw new MalformedRecordException("sibling flags " + flags);
@@ -289,15 +306,25 @@ public final class RecordCodec {
         if (!context.covers(dot)) {
             throw new MalformedRecordException("sibling " + dot + " outside of the record's context");
         }
+        boolean mayHaveTwin = (allFlags & TWIN) != 0;
+        long basisHlc = (allFlags & BASIS) == 0 ? 0 : RecordMarks.readTimestamp(context.hlc(), source);
         Content content = ContentCodec.read((flags & TOMBSTONE) != 0, hlc, source);
         if (isEntry) {
             DocumentEntry entry = DocumentEntryCodec.read(source);
             if (entry.isValue() == content.tombstone()) {
                 throw new MalformedRecordException("document entry " + dot + " with the flags " + flags);
             }
-            return new Sibling(dot, hlc, content, null, List.of(), entry);
+            return new Sibling(dot, hlc, content, null, List.of(), entry, mayHaveTwin, basisHlc);
         }
-        return new Sibling(dot, hlc, (flags & EMPTIED) == 0 ? content : toEmptied(content), request, aliases);
+        return new Sibling(
+                dot,
+                hlc,
+                (flags & EMPTIED) == 0 ? content : toEmptied(content),
+                request,
+                aliases,
+                null,
+                mayHaveTwin,
+                basisHlc);
     }
 
     private static Content toEmptied(Content content) throws MalformedRecordException {
@@ -327,31 +354,5 @@ public final class RecordCodec {
             previous = alias;
         }
         return aliases;
-    }
-
-    private static List<RetiredRequest> readRetired(ByteSource source) throws MalformedRecordException {
-        int count = Math.min(source.readCount(MIN_RETIRED_BYTES), KeyRecord.MAX_RETIRED + 1);
-        if (count > KeyRecord.MAX_RETIRED) {
-            throw new MalformedRecordException("more than " + KeyRecord.MAX_RETIRED + " retired requests");
-        }
-        RetiredRequest[] retired = new RetiredRequest[count];
-        for (int i = 0; i < count; i++) {
-            RetiredRequest next = readRetiredRequest(source);
-            if (i > 0 && RetiredRequest.newestFirst(retired[i - 1], next) >= 0) {
-                throw new MalformedRecordException(
-                        "retired request " + next.request().id() + " out of order");
-            }
-            retired[i] = next;
-        }
-        return List.of(retired);
-    }
-
-    private static RetiredRequest readRetiredRequest(ByteSource source) throws MalformedRecordException {
-        long idHigh = source.fixed64();
-        long idLow = source.fixed64();
-        long valueHash = source.fixed64();
-        long hlc = source.varint(Long.MAX_VALUE);
-        Dot dot = ContextCodec.readDot(0, source);
-        return new RetiredRequest(idHigh, idLow, valueHash, hlc, dot.actor(), dot.counter());
     }
 }

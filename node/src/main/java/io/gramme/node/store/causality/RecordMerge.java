@@ -3,6 +3,7 @@ package io.gramme.node.store.causality;
 import io.gramme.node.store.causality.KeyRecord.Merged;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A version survives if both sides hold it, or if the other side's context covers neither its dot nor an alias. A
- *       version that a side covers but does not hold was overwritten there. If one side has emptied a version, it
+ *       version that a side covers but does not hold was overwritten there. A conditional write also yields to a
+ *       delete on the other side ({@link Sibling#basisHlc}). If one side has emptied a version, it
  *       stays emptied. Of a document's entry, the higher revision and the later renewal stay.
  *   <li>In keep mode, versions with equal request tags collapse into the one with the smallest dot. A tagged write that
  *       was superseded on either side is dropped under all of its dots.
@@ -45,7 +47,10 @@ final class RecordMerge {
         SiblingsMode mode = first.mode().merge(second.mode());
         CausalContext context = first.context().union(second.context());
         collectSurvivors();
-        if (retired != null || !first.retiredRequests().equals(second.retiredRequests())) {
+        RecordMarks marks = RecordMarks.merge(first, second);
+        if (retired != null
+                || !Objects.equals(first.marks(), second.marks())
+                || !first.retiredRequests().equals(second.retiredRequests())) {
             retired().addAll(first.retiredRequests()).addAll(second.retiredRequests());
         }
         if (mode == SiblingsMode.KEEP) {
@@ -53,11 +58,19 @@ final class RecordMerge {
         }
         keepNewestIfNoneSurvive();
         int discarded = mode == SiblingsMode.LWW ? keepOnlyNewest() : 0;
-        List<RetiredRequest> mergedRetired = retired == null ? first.retiredRequests() : retired.newest();
-        return new Merged(buildResult(new MergedFields(context, mode, mergedRetired)), discarded, duplicateDots);
+        RetiredRequests.Retained retained =
+                retired == null ? new RetiredRequests.Retained(first.retiredRequests(), marks) : retired.retain(marks);
+        return new Merged(
+                buildResult(new MergedFields(context, mode, retained.requests(), retained.marks())),
+                discarded,
+                duplicateDots);
     }
 
-    private record MergedFields(CausalContext context, SiblingsMode mode, List<RetiredRequest> retired) {}
+    private record MergedFields(
+            CausalContext context,
+            SiblingsMode mode,
+            List<RetiredRequest> retired,
+            @Nullable RecordMarks marks) {}
 
     /** Avoids a copy if one side already equals the result. */
     private KeyRecord buildResult(MergedFields fields) {
@@ -66,7 +79,7 @@ final class RecordMerge {
         }
         return equalsResult(second, fields)
                 ? second
-                : new KeyRecord(fields.context, survivors, fields.mode, fields.retired);
+                : new KeyRecord(fields.context, survivors, fields.mode, fields.retired, null, fields.marks);
     }
 
     @SuppressWarnings("ReferenceEquality") // avoids a copy only if the side holds the identical objects
@@ -82,7 +95,7 @@ final class RecordMerge {
                 return false;
             }
         }
-        return side.retiredRequests().equals(fields.retired);
+        return side.retiredRequests().equals(fields.retired) && Objects.equals(side.marks(), fields.marks);
     }
 
     /** Step 1. Both inputs and the result are in ascending order of dot. */
@@ -136,7 +149,9 @@ final class RecordMerge {
 
     private void addUnlessSuperseded(Sibling sibling, KeyRecord otherSide) {
         // An entry has no aliases, so the other side need not be searched for it.
-        if (sibling.entry() != null ? otherSide.context().covers(sibling.dot()) : isSuperseded(sibling, otherSide)) {
+        boolean superseded =
+                sibling.entry() != null ? otherSide.context().covers(sibling.dot()) : isSuperseded(sibling, otherSide);
+        if (superseded || sibling.isOverriddenBy(RecordMarks.of(otherSide))) {
             retire(sibling);
         } else {
             survivors.add(sibling);
@@ -161,9 +176,8 @@ final class RecordMerge {
     }
 
     private void retire(Sibling sibling) {
-        RequestTag request = sibling.request();
-        if (request != null) {
-            retired().add(RetiredRequest.of(sibling, request));
+        if (sibling.request() != null) {
+            retired().add(sibling);
         }
     }
 
@@ -185,7 +199,7 @@ final class RecordMerge {
                 continue;
             }
             if (retired == null ? isRetired(sharedRetired, request) : retired.contains(request)) {
-                retired().addAll(sharedRetired).add(RetiredRequest.of(survivors.remove(i--), request));
+                retired().addAll(sharedRetired).add(survivors.remove(i--));
             } else {
                 collapseLaterCopies(i);
             }
@@ -204,7 +218,7 @@ final class RecordMerge {
     private void collapseLaterCopies(int index) {
         for (int later = survivors.size() - 1; later > index; later--) {
             Sibling sibling = survivors.get(index);
-            if (java.util.Objects.equals(survivors.get(later).request(), sibling.request())) {
+            if (Objects.equals(survivors.get(later).request(), sibling.request())) {
                 survivors.set(index, sibling.collapse(survivors.remove(later)));
             }
         }

@@ -37,7 +37,9 @@ public record RecordOutline(
             }
             hasAliases |= !sibling.aliases().isEmpty();
         }
-        record.retiredRequests().forEach(retired -> requestHashes.add(hash(retired.request())));
+        record.retiredRequests()
+                .forEach(retired -> requestHashes.add(
+                        retired.request() != null ? hash(retired.request()) : Long.hashCode(retired.fingerprint())));
         return new RecordOutline(record.context(), record.mode(), revisions, requestHashes, hasAliases);
     }
 
@@ -67,8 +69,11 @@ public record RecordOutline(
         if (revision != null) {
             return revision <= sibling.revision();
         }
-        return !context.covers(sibling.dot())
-                && (sibling.request() == null || !requestHashes.contains(hash(sibling.request())));
+        return !context.covers(sibling.dot()) && (sibling.request() == null || !mayContain(sibling.request()));
+    }
+
+    private boolean mayContain(RequestTag request) {
+        return requestHashes.contains(hash(request)) || requestHashes.contains(Long.hashCode(request.fingerprint()));
     }
 
     public byte[] encode() {

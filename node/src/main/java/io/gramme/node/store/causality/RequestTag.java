@@ -23,6 +23,16 @@ public record RequestTag(RequestId id, long valueHash) implements Comparable<Req
         return new RequestTag(id, hash.finish());
     }
 
+    /** Identifies the tag among those of one key. It is stored, so it must not change. */
+    public long fingerprint() {
+        return fingerprintOf(id.high(), id.low(), valueHash);
+    }
+
+    /** Mixes the parts of a request's identity. The last is a hash, so multiplying by odd constants suffices. */
+    static long fingerprintOf(long first, long second, long hash) {
+        return Long.rotateLeft(first * 0x9e3779b97f4a7c15L, 31) + second * 0xc2b2ae3d27d4eb4fL + hash;
+    }
+
     private static long textHash(String text) {
         ValueBytes bytes = ValueBytes.of(text);
         return VALUE_HASH.of(bytes.array(), bytes.offset(), bytes.length());

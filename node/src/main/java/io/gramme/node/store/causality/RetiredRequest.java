@@ -1,50 +1,51 @@
 package io.gramme.node.store.causality;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A superseded write that had a request id. The record remembers it so that a late retry is acknowledged without
- * resurrecting the value. The tag and the dot are held as plain numbers, because every lookup decodes up to eight
- * retired requests.
+ * resurrecting the value, and so that a merge drops its <em>twin</em>: another attempt that got its own dot.
  *
+ * @param fingerprint the {@link RequestTag#fingerprint}
  * @param hlc the write's timestamp
+ * @param dot the smallest dot under which the write was dropped
+ * @param mayHaveTwin see {@link Sibling#mayHaveTwin}
+ * @param request the whole tag, which only records without {@link RecordMarks} store
  */
-public record RetiredRequest(long idHigh, long idLow, long valueHash, long hlc, long actor, long counter) {
-    /**
-     * @param request the request id and value hash
-     * @param dot the smallest dot under which the write was dropped
-     */
+public record RetiredRequest(
+        long fingerprint,
+        long hlc,
+        Dot dot,
+        boolean mayHaveTwin,
+        @Nullable RequestTag request) {
+    /** Creates an entry of a record without marks. */
     public RetiredRequest(RequestTag request, long hlc, Dot dot) {
-        this(request.id().high(), request.id().low(), request.valueHash(), hlc, dot.actor(), dot.counter());
+        this(request.fingerprint(), hlc, dot, false, request);
     }
 
-    public RequestTag request() {
-        return new RequestTag(new RequestId(idHigh, idLow), valueHash);
+    static RetiredRequest of(Sibling sibling, RequestTag request) {
+        return new RetiredRequest(request.fingerprint(), sibling.hlc(), sibling.dot(), sibling.mayHaveTwin(), request);
     }
 
-    public Dot dot() {
-        return new Dot(actor, counter);
+    boolean isFor(RequestTag other) {
+        return fingerprint == other.fingerprint();
     }
 
-    boolean isFor(RequestTag request) {
-        return idLow == request.id().low() && idHigh == request.id().high() && valueHash == request.valueHash();
+    /** Combines the entries of two attempts of one write. */
+    RetiredRequest combineWith(RetiredRequest other) {
+        RetiredRequest smaller = other.dot.compareTo(dot) < 0 ? other : this;
+        return mayHaveTwin == other.mayHaveTwin
+                ? smaller
+                : new RetiredRequest(fingerprint, smaller.hlc, smaller.dot, true, smaller.request);
     }
 
-    boolean hasSameTag(RetiredRequest other) {
-        return idLow == other.idLow && idHigh == other.idHigh && valueHash == other.valueHash;
+    RetiredRequest withoutTag() {
+        return request == null ? this : new RetiredRequest(fingerprint, hlc, dot, mayHaveTwin, null);
     }
 
     /** Orders newest first, by timestamp and then by dot. */
     static int newestFirst(RetiredRequest first, RetiredRequest second) {
         int byTimestamp = Long.compare(second.hlc, first.hlc);
-        return byTimestamp != 0 ? byTimestamp : byDot(second, first);
-    }
-
-    /** Orders like {@link Dot#compareTo}. */
-    static int byDot(RetiredRequest left, RetiredRequest right) {
-        int byActor = Long.compareUnsigned(left.actor, right.actor);
-        return byActor != 0 ? byActor : Long.compare(left.counter, right.counter);
-    }
-
-    static RetiredRequest of(Sibling sibling, RequestTag request) {
-        return new RetiredRequest(request, sibling.hlc(), sibling.dot());
+        return byTimestamp != 0 ? byTimestamp : second.dot.compareTo(first.dot);
     }
 }

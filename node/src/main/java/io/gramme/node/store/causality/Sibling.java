@@ -14,6 +14,11 @@ import org.jspecify.annotations.Nullable;
  * @param aliases the other dots of the same write, in ascending order; a context that covers any of them covers this
  *     version
  * @param entry the part of a document that this version holds, in which case the content has only times
+ * @param mayHaveTwin whether another attempt of the write may have got its own dot on a node that the coordinator could
+ *     not see. The record then remembers the request until no such twin can appear
+ * @param basisHlc 0, unless the write had the condition that the key has a value. It is then the timestamp of the newest
+ *     write without such a condition that this one builds on. The version is ordered directly after that write, so a
+ *     delete with a later timestamp removes it, even without having seen it
  */
 public record Sibling(
         Dot dot,
@@ -21,13 +26,26 @@ public record Sibling(
         Content content,
         @Nullable RequestTag request,
         List<Dot> aliases,
-        @Nullable DocumentEntry entry) {
+        @Nullable DocumentEntry entry,
+        boolean mayHaveTwin,
+        long basisHlc) {
     /** @throws IllegalArgumentException for aliases without a request, or not above the dot */
     public Sibling {
         aliases = List.copyOf(aliases);
         if (!aliases.isEmpty() && (request == null || aliases.get(0).compareTo(dot) <= 0)) {
             throw new IllegalArgumentException("aliases " + aliases + " of " + dot + " without a request or below it");
         }
+    }
+
+    /** A version without guards. */
+    public Sibling(
+            Dot dot,
+            long hlc,
+            Content content,
+            @Nullable RequestTag request,
+            List<Dot> aliases,
+            @Nullable DocumentEntry entry) {
+        this(dot, hlc, content, request, aliases, entry, false, 0);
     }
 
     /** A version that is not part of a document. */
@@ -47,7 +65,20 @@ public record Sibling(
     public Sibling renewed(long nowMillis, long expiryMillis) {
         return entry == null || !entry.isValue()
                 ? this
-                : of(dot, hlc, entry, Math.max(nowMillis, content.lastModifiedMillis() + 1), expiryMillis);
+                : of(dot, hlc, entry, Math.max(nowMillis, content.lastModifiedMillis() + 1), expiryMillis)
+                        .guarded(mayHaveTwin, basisHlc);
+    }
+
+    /** Returns this version with the given {@link #mayHaveTwin} and {@link #basisHlc}. */
+    public Sibling guarded(boolean hasPossibleTwin, long newBasisHlc) {
+        return hasPossibleTwin == mayHaveTwin && newBasisHlc == basisHlc
+                ? this
+                : new Sibling(dot, hlc, content, request, aliases, entry, hasPossibleTwin, newBasisHlc);
+    }
+
+    /** Whether a concurrent delete, of which a record has the mark, removes this version. */
+    public boolean isOverriddenBy(RecordMarks marks) {
+        return basisHlc != 0 && basisHlc < marks.deletedHlc();
     }
 
     /** Returns this entry with the times of another copy of it, if that copy was {@link #renewed} later. */
@@ -59,7 +90,7 @@ public record Sibling(
                         && copy.entry != null
                         && hlc == copy.hlc
                         && entry.isValue() == copy.entry.isValue()
-                ? new Sibling(dot, hlc, copy.content, request, aliases, entry)
+                ? new Sibling(dot, hlc, copy.content, request, aliases, entry, mayHaveTwin, basisHlc)
                 : this;
     }
 
@@ -94,13 +125,14 @@ public record Sibling(
         dots.add(other.dot);
         dots.remove(smaller.dot);
         List<Dot> mergedAliases = List.copyOf(dots);
-        return smaller.aliases.equals(mergedAliases)
+        Sibling collapsed = smaller.aliases.equals(mergedAliases)
                 ? smaller
                 : new Sibling(smaller.dot, smaller.hlc, smaller.content, smaller.request, mergedAliases);
+        return collapsed.guarded(mayHaveTwin || other.mayHaveTwin, smaller.basisHlc);
     }
 
     Sibling asEmptied() {
-        return new Sibling(dot, hlc, content.asEmptied(), request, aliases);
+        return new Sibling(dot, hlc, content.asEmptied(), request, aliases, null, mayHaveTwin, basisHlc);
     }
 
     /** The LWW order: by timestamp, then by dot. */

@@ -17,13 +17,13 @@ public record StrongState(StrongBallot ballot, long highestFencingToken, Receipt
     /** Builds a strong key's record. The timestamp must be above that of every record that it descends from. */
     public KeyRecord toRecord(Sibling version, long timestamp) {
         return new KeyRecord(
-                CausalContext.of(version.dot(), timestamp), List.of(version), SiblingsMode.LWW, List.of(), this);
+                CausalContext.of(version.dot(), timestamp), List.of(version), SiblingsMode.LWW, List.of(), this, null);
     }
 
     /** Returns the record that stands for a key of which only a position is left. */
     public static KeyRecord purgedRecord(StrongBallot ballot, CausalContext context) {
         StrongState state = new StrongState(ballot, 0, Receipts.withHorizon(context.hlc()));
-        return new KeyRecord(context, List.of(), SiblingsMode.LWW, List.of(), state);
+        return new KeyRecord(context, List.of(), SiblingsMode.LWW, List.of(), state, null);
     }
 
     public static StrongState of(KeyRecord record) {

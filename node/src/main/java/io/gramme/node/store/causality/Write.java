@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param mode the bucket's setting; with {@code LWW} the write replaces every version in the record
  * @param maxSiblings the number of siblings that the write may leave
  * @param maxRecordBytes the size of the record that the write may leave
+ * @param nowMillis the wall clock, which decides which values are live
+ * @param guards {@code null} below feature level 9
  */
 public record Write(
         Content content,
@@ -19,9 +21,19 @@ public record Write(
         @Nullable RequestTag request,
         SiblingsMode mode,
         int maxSiblings,
-        long maxRecordBytes) {
-    /** Creates a write within the ordinary limits. */
+        long maxRecordBytes,
+        long nowMillis,
+        @Nullable WriteGuards guards) {
+    /** Creates a write without guards, within the ordinary limits. */
     public Write(Content content, CausalContext context, @Nullable RequestTag request, SiblingsMode mode) {
-        this(content, context, request, mode, WriteApplier.MAX_SIBLINGS, WriteApplier.MAX_RECORD_BYTES);
+        this(
+                content,
+                context,
+                request,
+                mode,
+                WriteApplier.MAX_SIBLINGS,
+                WriteApplier.MAX_RECORD_BYTES,
+                content.lastModifiedMillis(),
+                null);
     }
 }

@@ -17,15 +17,13 @@ import org.jspecify.annotations.Nullable;
 public final class WriteApplier {
     /** A client write that would result in more siblings than this is rejected. */
     public static final int MAX_SIBLINGS = 100;
-    /** The number of siblings at which the response carries a warning. */
-    public static final int SIBLING_WARNING_THRESHOLD = 25;
     /** A client write that would make the record larger than this is rejected. */
     public static final long MAX_RECORD_BYTES = 16L << 20;
     /** The number of isolated dots that a PUT's returned context may hold before old ones are omitted. */
     public static final int MAX_ISOLATED_DOTS = 64;
 
-    /** Space for the siblings that a write replaces and retires, of which at most 8 are remembered. */
-    private static final int RETIRED_BYTES = 64 * (KeyRecord.MAX_RETIRED + 1) + 64;
+    /** Space for the siblings that a write replaces and retires, and for the marks. */
+    private static final int RETIRED_BYTES = 64 * (KeyRecord.MAX_RETIRED_WITHOUT_MARKS + 2) + RecordMarks.MAX_BYTES;
 
     private final ActorIdentity identity;
     private final ShardActorNumbers actorNumbers;
@@ -62,6 +60,20 @@ public final class WriteApplier {
         CausalContext responseContext =
                 context.with(originalDot, live == null ? hlcOf(local, originalDot) : live.hlc());
         return new Duplicate(local, originalDot, responseContext);
+    }
+
+    /**
+     * Returns the outcome of a retry whose first attempt the record has superseded and forgotten. A later superseded
+     * write stands for it in the context, so that a session's next read is at least that fresh.
+     */
+    public static @Nullable Duplicate forgottenDuplicate(KeyRecord local, CausalContext context) {
+        if (local.retiredRequests().isEmpty()) {
+            return local.siblings().isEmpty()
+                    ? null
+                    : new Duplicate(local, local.siblings().getFirst().dot(), context);
+        }
+        RetiredRequest newest = local.retiredRequests().getFirst();
+        return new Duplicate(local, newest.dot(), context.with(newest.dot(), newest.hlc()));
     }
 
     private static long hlcOf(KeyRecord local, Dot dot) {
@@ -116,10 +128,13 @@ public final class WriteApplier {
             throw new IllegalArgumentException("timestamp " + hlc + " not above " + timestampFloor(record, write));
         }
         boolean isLww = write.mode() == SiblingsMode.LWW;
-        Survivors survivors = Survivors.of(record, write);
+        WriteGuards guards = write.guards();
+        RecordMarks marks = guards == null ? record.marks() : guards.marksAfter(RecordMarks.of(record), hlc);
+        Survivors survivors = Survivors.of(record, write, marks);
         SiblingsMode mode =
                 record.context().isEmpty() ? write.mode() : record.mode().merge(write.mode());
-        int siblingCount = isLww ? 1 : survivors.retained.size() + 1;
+        int siblingCount =
+                isLww ? 1 : survivors.retained.size() + (write.content().tombstone() ? 0 : 1);
         if (siblingCount > limits.maxSiblings) {
             return new TooManySiblings(siblingCount, 0, record.context());
         }
@@ -127,9 +142,16 @@ public final class WriteApplier {
         CausalContext combinedContext = record.context().union(write.context());
         Dot dot = new Dot(marker.actor(), combinedContext.maxCounter(marker.actor()) + 1);
         Sibling added = new Sibling(dot, hlc, write.content(), write.request(), List.of());
+        if (guards != null) {
+            added = added.guarded(
+                    guards.mayHaveTwin(), write.content().tombstone() ? 0 : guards.basisIn(record, write.nowMillis()));
+        }
         int discarded = isLww ? survivors.dropAll() : 0;
-        KeyRecord written =
-                survivors.with(added, new KeyRecord(combinedContext.with(dot, hlc), List.of(), mode, List.of()));
+        RetiredRequests.Retained retired = guards == null || marks == null
+                ? survivors.retired.retain(marks)
+                : survivors.retired.retain(marks, guards.retention());
+        KeyRecord written = new KeyRecord(
+                combinedContext.with(dot, hlc), survivors.with(added), mode, retired.requests(), null, retired.marks());
         long bytes = RecordCodec.sizeBound(written);
         // Merges can pass the limit, after which writes that reduce the record must still succeed.
         if (bytes > limits.maxRecordBytes
@@ -138,12 +160,7 @@ public final class WriteApplier {
             return new TooManySiblings(siblingCount, bytes, record.context());
         }
         CausalContext responseContext = limitPutContext(record, write.context().with(dot, hlc));
-        return new Accepted(
-                new StoredRecord(marker, written),
-                dot,
-                responseContext,
-                discarded,
-                siblingCount >= SIBLING_WARNING_THRESHOLD);
+        return new Accepted(new StoredRecord(marker, written), dot, responseContext, discarded);
     }
 
     /** Returns the local marker if it is still usable, and otherwise a marker for a new actor. */
@@ -157,12 +174,12 @@ public final class WriteApplier {
 
     /** The siblings that survive a write, and the retired requests including those that the write supersedes. */
     private record Survivors(List<Sibling> retained, RetiredRequests retired) {
-        static Survivors of(KeyRecord record, Write write) {
+        static Survivors of(KeyRecord record, Write write, @Nullable RecordMarks marks) {
             List<Sibling> retained = new ArrayList<>(record.siblings().size() + 1);
             RetiredRequests retired = new RetiredRequests().addAll(record.retiredRequests());
             for (Sibling sibling : record.siblings()) {
-                if (sibling.isCoveredBy(write.context())) {
-                    retire(retired, sibling);
+                if (sibling.isCoveredBy(write.context()) || (marks != null && sibling.isOverriddenBy(marks))) {
+                    retired.add(sibling);
                 } else {
                     retained.add(sibling);
                 }
@@ -170,25 +187,18 @@ public final class WriteApplier {
             return new Survivors(retained, retired);
         }
 
-        private static void retire(RetiredRequests retired, Sibling sibling) {
-            RequestTag request = sibling.request();
-            if (request != null) {
-                retired.add(RetiredRequest.of(sibling, request));
-            }
-        }
-
         int dropAll() {
             int dropped = retained.size();
-            retained.forEach(sibling -> retire(retired, sibling));
+            retained.forEach(retired::add);
             retained.clear();
             return dropped;
         }
 
-        KeyRecord with(Sibling added, KeyRecord template) {
+        List<Sibling> with(Sibling added) {
             List<Sibling> siblings = new ArrayList<>(retained);
             siblings.add(added);
             siblings.sort(Comparator.comparing(Sibling::dot));
-            return new KeyRecord(template.context(), siblings, template.mode(), retired.newest());
+            return siblings;
         }
     }
 

@@ -8,8 +8,10 @@ import io.gramme.node.store.causality.DocumentEntry.Share;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.RecordMarks;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.SiblingsMode;
+import io.gramme.node.store.causality.WriteGuards;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -41,6 +43,10 @@ public final class DocumentEditor {
     private long dotCounter;
     private long hlc;
     private int evictedReceiptCount;
+    private @Nullable RecordMarks marks;
+    /** The guards of the last patch. A patch with a condition has an editor of its own. */
+    private @Nullable WriteGuards guards;
+
     private long keepsExpiredAfterMillis = Long.MAX_VALUE;
     /** Whether the last patch outlasted its own TTL while it waited. The next one must not inherit that expiry. */
     private boolean lastPatchExpired;
@@ -53,6 +59,7 @@ public final class DocumentEditor {
      * @param expiryMillis the expiry if the patch creates, replaces or renews the document, or 0 for never
      * @param maxBytes the size to which the patch may grow the document's JSON
      * @param maxFields the number of fields and elements to which the patch may grow the document
+     * @param guards {@code null} below feature level 9
      */
     public record Edit(
             Patch patch,
@@ -60,11 +67,12 @@ public final class DocumentEditor {
             @Nullable PatchTag tag,
             long expiryMillis,
             int maxBytes,
-            int maxFields) {
-        /** Creates an edit within the ordinary limit on fields. */
+            int maxFields,
+            @Nullable WriteGuards guards) {
+        /** Creates an edit without guards, within the ordinary limit on fields. */
         public Edit(
                 Patch patch, @Nullable CausalContext context, @Nullable PatchTag tag, long expiryMillis, int maxBytes) {
-            this(patch, context, tag, expiryMillis, maxBytes, MAX_FIELDS);
+            this(patch, context, tag, expiryMillis, maxBytes, MAX_FIELDS, null);
         }
     }
 
@@ -102,8 +110,14 @@ public final class DocumentEditor {
         this.nowMillis = nowMillis;
         this.dotCounter = base.context().maxCounter(actor);
         this.hlc = base.hlc();
+        this.marks = base.marks();
         this.tracksSeen = tracksSeen;
         this.evictedUntilMillis = PatchReceipts.evictedUntilMillis(document.receipts);
+    }
+
+    /** The record before the patches. */
+    public KeyRecord base() {
+        return base;
     }
 
     /** The timestamp that the next patch must exceed. */
@@ -118,6 +132,11 @@ public final class DocumentEditor {
         }
         long digest = digestOf(patch);
         return document.receipts.stream().anyMatch(receipt -> PatchReceipts.isFor(receipt, tag, digest));
+    }
+
+    /** Returns the fingerprint under which a record remembers a patch. */
+    public static long fingerprintOf(PatchTag tag, Patch patch) {
+        return tag.fingerprintWith(PatchDigest.of(patch));
     }
 
     private long digestOf(Patch patch) {
@@ -167,7 +186,13 @@ public final class DocumentEditor {
         if (removal != null) {
             document.removals.add(issueDot(removal));
         }
-        PatchReceipts.add(document, Sibling.of(dot, timestamp, newReceipt(tag, edit.patch(), digest), nowMillis, 0));
+        Sibling receipt = Sibling.of(dot, timestamp, newReceipt(tag, edit.patch(), digest), nowMillis, 0);
+        guards = edit.guards();
+        if (guards != null) {
+            marks = guards.marksAfter(Objects.requireNonNullElse(marks, RecordMarks.NONE), timestamp);
+            receipt = receipt.guarded(guards.mayHaveTwin(), 0);
+        }
+        PatchReceipts.add(document, receipt);
         return new Applied(dot);
     }
 
@@ -220,7 +245,7 @@ public final class DocumentEditor {
         if (!hasChanged()) {
             return base;
         }
-        evictedReceiptCount += PatchReceipts.evict(document, actor, this::issueDot);
+        evictReceipts();
         List<Sibling> siblings = document.fieldEntries();
         long lastCounter = document.convertedRegisterCounts.isEmpty() ? dotCounter : storePlainValues(siblings);
         document.expired.addRetained(siblings, base, keepsExpiredAfterMillis);
@@ -231,7 +256,25 @@ public final class DocumentEditor {
         siblings.addAll(Removals.selectRetained(document, document.receipts));
         siblings.sort(Comparator.comparing(Sibling::dot));
         CausalContext ownContext = CausalContext.through(new Dot(actor, lastCounter), hlc);
-        return new KeyRecord(base.context().union(ownContext), siblings, SiblingsMode.KEEP, base.retiredRequests());
+        long basisHlc = guards == null ? 0 : guards.basisIn(base, nowMillis);
+        if (basisHlc != 0) {
+            siblings.replaceAll(
+                    entry -> entry.content().tombstone() || base.context().covers(entry.dot())
+                            ? entry
+                            : entry.guarded(false, basisHlc));
+        }
+        return new KeyRecord(
+                base.context().union(ownContext), siblings, SiblingsMode.KEEP, base.retiredRequests(), null, marks);
+    }
+
+    /** Owners learn of a request from the records that they store, so no receipt is evicted before it was in one. */
+    private void evictReceipts() {
+        if (guards == null || marks == null) {
+            evictedReceiptCount += PatchReceipts.evictBeyondBounds(document, actor, this::issueDot);
+        } else {
+            marks = marks.withForgotten(
+                    PatchReceipts.evictWithoutTwin(document, guards.retention().maxRequests(), base.hlc()));
+        }
     }
 
     /**

@@ -139,7 +139,7 @@ public final class Folding {
         }
         retained.addAll(Removals.selectRetained(document, canCombine ? receipts : document.receipts));
         retained.sort(Comparator.comparing(Sibling::dot));
-        return new KeyRecord(record.context(), retained, record.mode(), record.retiredRequests());
+        return record.with(record.context(), retained);
     }
 
     /** An open share's total may still be replaced, so a correction of it would be lost. */

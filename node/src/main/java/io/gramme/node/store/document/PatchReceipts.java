@@ -6,6 +6,7 @@ import io.gramme.node.store.causality.DocumentEntry.PatchTag;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.Sibling;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * a doubled patch must stay until folding has settled it.
  */
 public final class PatchReceipts {
-    /** The 60 seconds within which all attempts of a patch must arrive, and a margin for clocks and delays. */
-    public static final long RETENTION_MILLIS = 90_000;
+    /** The time for which a receipt is kept at least. */
+    public static final long RETENTION_MILLIS = RequestId.RETENTION_MILLIS;
 
-    /** The maximum number of receipts in a record. It applies separately to the receipts of doubled patches. */
+    /** The maximum number of receipts in a record, apart from those of patches that are or may be doubled. */
     public static final int MAX_RECEIPTS = 1_024;
 
     /** The same bound in estimated bytes, which only patches with dozens of increments reach. */
@@ -121,14 +122,46 @@ public final class PatchReceipts {
     }
 
     /**
-     * Drops the oldest receipts beyond the bounds, and returns their number.
+     * Drops the oldest receipts beyond the bounds, except those of patches that are or may be doubled.
+     *
+     * @param upToHlc newer receipts stay too
+     * @return the timestamp of the newest receipt that was dropped, or 0
+     */
+    static long evictWithoutTwin(Document document, int maxReceipts, long upToHlc) {
+        if (isWithinBounds(document.receipts, maxReceipts)) {
+            return 0;
+        }
+        List<Sibling> newestFirst = new ArrayList<>(document.receipts);
+        newestFirst.sort(Collections.reverseOrder(Sibling::byTimestamp));
+        document.receipts.clear();
+        long evictedHlc = 0;
+        int count = 0;
+        long bytes = 0;
+        for (Sibling receipt : newestFirst) {
+            boolean isNeeded = receipt.mayHaveTwin() || document.doubledPatches.isDoubled(receipt);
+            if (isNeeded || (count++ < maxReceipts && bytes <= MAX_BYTES) || receipt.hlc() > upToHlc) {
+                document.receipts.add(receipt);
+            } else {
+                evictedHlc = Math.max(evictedHlc, receipt.hlc());
+            }
+            bytes += isNeeded ? 0 : RecordCodec.sizeBound(receipt);
+        }
+        return evictedHlc;
+    }
+
+    private static boolean isWithinBounds(List<Sibling> receipts, int maxReceipts) {
+        return receipts.size() <= maxReceipts
+                && receipts.stream().mapToLong(RecordCodec::sizeBound).sum() <= MAX_BYTES;
+    }
+
+    /**
+     * Drops the oldest receipts beyond the bounds as feature level 8 does, and returns their number.
      *
      * @param issueDot gives the eviction mark its dot
      */
-    static int evict(Document document, long actor, Function<DocumentEntry, Sibling> issueDot) {
+    static int evictBeyondBounds(Document document, long actor, Function<DocumentEntry, Sibling> issueDot) {
         List<Sibling> receipts = document.receipts;
-        if (receipts.size() <= MAX_RECEIPTS
-                && receipts.stream().mapToLong(RecordCodec::sizeBound).sum() <= MAX_BYTES) {
+        if (isWithinBounds(receipts, MAX_RECEIPTS)) {
             return 0;
         }
         List<Sibling> newestFirst = new ArrayList<>(receipts);

@@ -68,7 +68,14 @@ public final class RecordStore {
     private Consumer<Key> onPurgedCopy = key -> {};
     private Consumer<Key> onHintOrTransfer = key -> {};
     private IntConsumer onLwwDiscarded = versions -> {};
+    private MergeListener onMerged = (key, side, merged) -> {};
     private @Nullable ChangeListener onChange;
+
+    /** Receives each of the two sides of a merge of live records, with the result. It must not keep their values. */
+    @FunctionalInterface
+    public interface MergeListener {
+        void onMerged(Key key, KeyRecord side, KeyRecord merged);
+    }
 
     /** Receives the changes to live data, on the shard's event loop. */
     @FunctionalInterface
@@ -181,6 +188,11 @@ public final class RecordStore {
     /** Sets the listener for live records that a hint or a transfer changes, called when they are applied. */
     public void onHintOrTransfer(Consumer<Key> listener) {
         onHintOrTransfer = listener;
+    }
+
+    /** Sets the listener for merges of live records. Call it once, before use. */
+    public void onMerged(MergeListener listener) {
+        onMerged = listener;
     }
 
     /** Sets the listener for changes to live data. Call it once, before use. */
@@ -430,6 +442,7 @@ public final class RecordStore {
         StoredRecord local = existing.stored;
         StoredRecord.Received received = local.receiveWithCounts(incoming, identity);
         StoredRecord merged = received.stored();
+        reportMerge(key, local, incoming, merged.record());
         if (received.discarded() > 0) {
             onLwwDiscarded.accept(received.discarded());
         }
@@ -465,10 +478,18 @@ public final class RecordStore {
             onPurgedCopy.accept(key);
             return Purged.PURGED;
         }
+        reportMerge(key, local, input.incoming, merged);
         if (local != null && merged.hasSameVersions(local.record())) {
             return new AlreadyStored(storage.checkDurability(KeySpace.LIVE, key, onDurable));
         }
         return write(kind, cause, key, new StoredRecord(markerAfterMerge(input), merged), onDurable);
+    }
+
+    private void reportMerge(Key key, @Nullable StoredRecord local, KeyRecord incoming, KeyRecord merged) {
+        if (local != null) {
+            onMerged.onMerged(key, local.record(), merged);
+        }
+        onMerged.onMerged(key, incoming, merged);
     }
 
     private @Nullable ActorMarker markerAfterMerge(MergeInput input) {

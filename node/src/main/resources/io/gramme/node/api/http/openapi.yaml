@@ -2754,6 +2754,7 @@ components:
     ETag: {schema: {type: string}, description: "Changes if and only if the set of visible versions changes. For a document, it is a hash of the JSON."}
     Context: {schema: {type: string}, description: "The encoded context, which covers exactly the versions that the client has seen. It is opaque, authenticated and valid only for its key or item."}
     Replies: {schema: {type: string}, description: "The number of replicas that responded and the number contacted, such as `2/3`."}
+    Owners: {schema: {type: integer}, description: "The number of owners among the replicas that responded to a read. Absent if all of them are owners."}
     Durable: {schema: {type: string}, description: "Fsynced acknowledgements, such as `3; owners=2; hinted=1`."}
     Regions: {schema: {type: string}, description: "The number of regions that had reached their quorum, the number of all regions, and the region that responded, such as `1/2; local=eu`. Absent if the cluster has one region."}
     Time: {schema: {type: integer, format: int64}, description: "The node's time in milliseconds since 1970. Present from feature level 6 on, if writes of this kind may be hedged."}
@@ -2769,7 +2770,7 @@ components:
       content: {application/json: {schema: {type: object, properties: {limitBytesPerSecond: {type: integer, format: int64}, configuredBytesPerSecond: {type: integer, format: int64}, allowedBytesPerSecond: {type: integer, format: int64}}}}}
     Value:
       description: The stored value, or the siblings document if the client accepts only that type.
-      headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}, Gramme-Regions: {$ref: "#/components/headers/Regions"}, Gramme-Siblings: {$ref: "#/components/headers/Siblings"}, Gramme-Expires: {$ref: "#/components/headers/Expires"}, Gramme-Ttl: {$ref: "#/components/headers/Ttl"}, Last-Modified: {schema: {type: string}}}
+      headers: {ETag: {$ref: "#/components/headers/ETag"}, Gramme-Context: {$ref: "#/components/headers/Context"}, Gramme-Replies: {$ref: "#/components/headers/Replies"}, Gramme-Owners: {$ref: "#/components/headers/Owners"}, Gramme-Regions: {$ref: "#/components/headers/Regions"}, Gramme-Siblings: {$ref: "#/components/headers/Siblings"}, Gramme-Expires: {$ref: "#/components/headers/Expires"}, Gramme-Ttl: {$ref: "#/components/headers/Ttl"}, Last-Modified: {schema: {type: string}}}
       content:
         "*/*": {schema: {$ref: "#/components/schemas/Bytes"}}
     Siblings:

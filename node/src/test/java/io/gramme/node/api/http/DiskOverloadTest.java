@@ -147,16 +147,13 @@ class DiskOverloadTest {
     }
 
     @Test
-    void aForwardedWriteThatEveryOwnerRejectsIsKeptAsAHintAndReportedAsPartial() {
+    void aForwardedWriteThatEveryOwnerRejectsIsNeverApplied() {
         overload(owners);
 
-        assertBlames(put(ITEM), "partial", owners);
+        assertBlames(put(ITEM), "none", owners);
 
         recover(owners);
-        cluster.runUntil(
-                "the owners have the write",
-                () -> IntStream.of(owners)
-                        .noneMatch(owner -> value(1, "old").equals(collection.localRecord(owner, "a"))));
+        assertThat(IntStream.of(owners)).allMatch(owner -> value(1, "old").equals(collection.localRecord(owner, "a")));
     }
 
     @ParameterizedTest

@@ -158,25 +158,25 @@ class UnmarkedCopiesTest {
     }
 
     @Test
-    void aPlainKeyThatMayHaveForgottenACopyDoesNotRuleItOut() {
+    void aBusyPlainKeyRecognisesACopy() {
         SimHttpCluster five = SimHttpCluster.start(5);
         SimHttpClient writer = new SimHttpClient(five.data(0));
         String put = "PUT /v1/kv/b/k?siblings=reject v";
         List<String> contexts = new ArrayList<>();
         contexts.add(writer.expect(204, put, ID).header("Gramme-Context"));
-        for (int i = 0; i < 12; i++) {
+        for (int i = 0; i < 100; i++) {
             contexts.add(writer.expect(204, put + i, "Idempotency-Key", "w" + i, "Gramme-Context", contexts.get(i))
                     .header("Gramme-Context"));
         }
 
         for (int node = 0; node < 5; node++) {
             SimHttpClient any = new SimHttpClient(five.data(node));
-            assertProblem(any.send(put, ID), 409, "conflict", "unknown");
+            any.expect(204, put, ID);
             any.expectRejected(409, "conflict", put, "Idempotency-Key", "b", "Gramme-Repeat", "false");
             any.expectRejected(409, "conflict", put, "Idempotency-Key", "b", "Gramme-Context", contexts.get(10));
         }
-        five.run(Duration.ofSeconds(61));
-        writer.expectRejected(409, "conflict", put, "Idempotency-Key", "b");
+        writer.expectRejected(409, "conflict", put, "Idempotency-Key", "c");
+        assertThat(writer.expect(200, "GET /v1/kv/b/k").text()).isEqualTo("v99");
     }
 
     @Test

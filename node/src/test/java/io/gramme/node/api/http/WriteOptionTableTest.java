@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
  *   <li>A write without a value has no use for a TTL, metadata, a content type or a size limit, and a document is
  *       always JSON. A lock has its own TTL.
  *   <li>In an lww bucket, the later write wins whatever its context.
- *   <li>Only documents and strong keys have receipts, which {@code repeat} consults. Clients mark every retry.
  *   <li>{@code requireContext} guards the puts of plain keys and items, and deletes always need a context or force.
  * </ul>
  */
@@ -49,7 +48,7 @@ class WriteOptionTableTest {
             ifNoneMatch     E E    E E    E E    E E E  E E E  E E E  R R R
             idempotencyKey  E E    E E    E E    E E E  E E E  E E E  E E E
             sequence        R R    R R    R R    R R E  R R E  R R R  R R R
-            repeat          - -    - -    - -    E E E  E E E  E E E  E E E
+            repeat          E E    E E    E E    E E E  E E E  E E E  E E E
             since           R R    R R    R R    R R R  R R R  E E E  E E E
             fence           R R    R R    R R    R R R  R R R  E E E  R R R
             metadata        E -    E -    E -    R - R  R - R  E - R  R - -
@@ -74,7 +73,7 @@ class WriteOptionTableTest {
             ifNoneMatch     E E    E E    E E    E E E  E E E  E E E
             idempotencyKey  E E    E E    E E    E E E  E E E  E E E
             sequence        R R    R R    R R    R R E  R R E  R R R
-            repeat          - -    - -    - -    E E E  E E E  E E E
+            repeat          E E    E E    E E    E E E  E E E  E E E
             since           R R    R R    R R    R R R  R R R  E E E
             fence           R R    R R    R R    R R R  R R R  E E E
             metadata        E -    E -    E -    R - R  R - R  E - R
@@ -179,7 +178,7 @@ class WriteOptionTableTest {
         return first.isApplied() && second.status() < 300 && !second.changed();
     }
 
-    /** Without a receipt, a document refuses a late repeat, and a strong key reports an unknown outcome. */
+    /** A key refuses a late repeat that it does not know, and a strong key reports an unknown outcome. */
     private static boolean reportsThatARepeatMayHaveBeenApplied(WriteProbe key) {
         key.prepare();
         if (key.hasVersions()) {

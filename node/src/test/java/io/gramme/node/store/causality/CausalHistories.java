@@ -139,7 +139,7 @@ final class CausalHistories {
     /** Whether a record's list of replaced requests is full, and lacks this one. */
     static boolean mayHaveForgotten(KeyRecord record, @Nullable RequestTag request) {
         return request != null
-                && record.retiredRequests().size() == KeyRecord.MAX_RETIRED
+                && record.retiredRequests().size() == KeyRecord.MAX_RETIRED_WITHOUT_MARKS
                 && record.retiredRequests().stream().noneMatch(retired -> retired.isFor(request));
     }
 

@@ -128,7 +128,7 @@ class RecordCodecTest {
     void reportsAnUnknownVersion() {
         assertThatThrownBy(() -> RecordCodec.decode(new byte[] {9, 0}))
                 .isInstanceOf(MalformedRecordException.class)
-                .hasMessage("record version 9, known: 1");
+                .hasMessage("record version 9, known up to 2");
     }
 
     @Test

@@ -15,8 +15,7 @@ class WriteApplierTest {
     @Test
     void manyBlindWritesLeaveExactlyTheConcurrentVersions() {
         for (int i = 0; i < 99; i++) {
-            LocalWriteResult.Accepted accepted = a.put("v" + i, CausalContext.EMPTY);
-            assertThat(accepted.hasManySiblings()).isEqualTo(i >= WriteApplier.SIBLING_WARNING_THRESHOLD - 1);
+            a.put("v" + i, CausalContext.EMPTY);
         }
         assertThat(a.record().siblings()).hasSize(99);
     }
@@ -129,7 +128,7 @@ class WriteApplierTest {
             LocalWriteResult outcome = a.write("v" + i, a.get(), new RequestId(9, i));
             dots.add(((LocalWriteResult.Accepted) outcome).dot());
         }
-        assertThat(a.record().retiredRequests()).hasSize(KeyRecord.MAX_RETIRED);
+        assertThat(a.record().retiredRequests()).hasSize(KeyRecord.MAX_RETIRED_WITHOUT_MARKS);
         assertThat(a.record().retiredRequests().get(0).dot()).isEqualTo(dots.get(10));
     }
 

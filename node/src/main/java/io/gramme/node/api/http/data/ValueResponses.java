@@ -52,6 +52,8 @@ public final class ValueResponses {
             exchange.setHeader(
                     Headers.DURABLE,
                     achieved.durable() + "; owners=" + achieved.owners() + "; hinted=" + achieved.hinted());
+        } else if (achieved.owners() < achieved.replies()) {
+            exchange.setHeader(Headers.OWNERS, Integer.toString(achieved.owners()));
         }
     }
 

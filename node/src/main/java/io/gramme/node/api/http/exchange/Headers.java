@@ -25,6 +25,7 @@ public final class Headers {
 
     public static final CharSequence START_BY = HttpHeaders.createOptimized("Gramme-Start-By");
     public static final CharSequence REPLIES = HttpHeaders.createOptimized("Gramme-Replies");
+    public static final CharSequence OWNERS = HttpHeaders.createOptimized("Gramme-Owners");
     public static final CharSequence DURABLE = HttpHeaders.createOptimized("Gramme-Durable");
     public static final CharSequence REGIONS = HttpHeaders.createOptimized("Gramme-Regions");
     public static final CharSequence SIBLINGS = HttpHeaders.createOptimized("Gramme-Siblings");

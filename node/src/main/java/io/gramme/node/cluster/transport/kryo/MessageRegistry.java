@@ -68,6 +68,7 @@ import io.gramme.node.cluster.transport.RelayMessage.RegionCopy;
 import io.gramme.node.cluster.transport.RelayMessage.Relay;
 import io.gramme.node.cluster.transport.RelayMessage.RelayAck;
 import io.gramme.node.cluster.transport.RelayMessage.RelayRead;
+import io.gramme.node.cluster.transport.ReplicaMessage.PreparedRead;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
@@ -137,6 +138,8 @@ public final class MessageRegistry {
             new Entry<>(20, ReadDigest.class, ReplicaWire::writeDigest, ReplicaWire::readDigest),
             new Entry<>(21, ReadAbsent.class, ReplicaWire::writeAbsent, ReplicaWire::readAbsent),
             new Entry<>(22, ReadUnreadable.class, ReplicaWire::writeUnreadable, ReplicaWire::readUnreadable),
+            new Entry<>(23, PreparedRead.class, ReplicaWire::writePrepared, ReplicaWire::readPrepared)
+                    .fromLevel(FeatureLevel.GUARDED_WRITES),
             new Entry<>(32, Forward.class, NodeWire::writeForward, NodeWire::readForward),
             new Entry<>(33, ForwardReply.class, NodeWire::writeForwardReply, NodeWire::readForwardReply),
             new Entry<>(48, StaleRing.class, NodeWire::writeStaleRing, NodeWire::readStaleRing),

@@ -34,6 +34,12 @@ public record ConsistencyLevel(int count, int ownersNeeded, boolean sloppy, bool
                 : new ConsistencyLevel(regionCount, regionOwners, sloppy, majority, minimum);
     }
 
+    /** This level, with at least a majority of a replica set's owners. */
+    public ConsistencyLevel withMajorityOf(ReplicaSet replicas) {
+        int owners = Math.max(ownersNeeded, replicas.size() / 2 + 1);
+        return new ConsistencyLevel(Math.max(count, owners), owners, sloppy, majority, minimum);
+    }
+
     /** This level, with at least one owner among the replicas. */
     public ConsistencyLevel withAnOwner() {
         return new ConsistencyLevel(count, Math.max(1, ownersNeeded), sloppy, majority);

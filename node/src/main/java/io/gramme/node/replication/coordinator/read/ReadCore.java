@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * loop.
  *
  * <p>An owner's record or not-found counts towards R. A fallback counts only with a hint, and only for that hint's
- * owners; its not-found proves nothing. A digest counts once it matches a known record; otherwise the full record is
+ * owners; its not-found proves nothing, but see {@link SloppyCompletion}. A digest counts once it matches a known record; otherwise the full record is
  * fetched. An error never counts.
  *
  * <p>A read may leave out spare owners, which its quorum does not need. It queries them as soon as a response is an
@@ -60,6 +60,7 @@ public final class ReadCore {
      * @param failFast once owners are slow, a quorum that does not cover {@code readAfter} fails without waiting for
      *     them, because the caller can query other regions
      * @param included a record from other regions that joins the result and its read repair, or {@code null}
+     * @param completion {@code null} if a fallback without a hint never counts
      */
     public record Options(
             boolean consistent,
@@ -67,24 +68,31 @@ public final class ReadCore {
             boolean digests,
             boolean durable,
             boolean failFast,
-            @Nullable KeyRecord included) {
+            @Nullable KeyRecord included,
+            @Nullable SloppyCompletion completion) {
         public static final Options PLAIN = new Options(false, null, true);
-        public static final Options DURABLE = new Options(true, null, true, true, false, null);
+        public static final Options DURABLE = new Options(true, null, true, true, false, null, null);
 
         public Options(boolean consistent, @Nullable CausalContext readAfter, boolean digests) {
-            this(consistent, readAfter, digests, false, false, null);
+            this(consistent, readAfter, digests, false, false, null, null);
         }
 
         public Options withFailFast() {
-            return new Options(consistent, readAfter, digests, durable, true, included);
+            return new Options(consistent, readAfter, digests, durable, true, included, completion);
         }
 
         public Options including(@Nullable KeyRecord record) {
-            return record == null ? this : new Options(consistent, readAfter, digests, durable, failFast, record);
+            return record == null
+                    ? this
+                    : new Options(consistent, readAfter, digests, durable, failFast, record, completion);
         }
 
-        Options withoutDigests() {
-            return new Options(consistent, readAfter, false, false, failFast, included);
+        public Options completedBy(@Nullable SloppyCompletion rule) {
+            return new Options(consistent, readAfter, digests, durable, failFast, included, rule);
+        }
+
+        public Options withoutDigests() {
+            return new Options(consistent, readAfter, false, false, failFast, included, completion);
         }
     }
 
@@ -348,7 +356,17 @@ public final class ReadCore {
             }
             return;
         }
-        if (fetchUnmatchedDigest(effects) || tracker.isReachable()) {
+        SloppyCompletion completion = options.consistent() ? null : options.completion();
+        boolean mayComplete = completion != null && completion.isPossible(replicas());
+        if (completion != null
+                && mayComplete
+                && coversReadAfter()
+                && completion.accepts(replicas(), merged, ownersSlow)
+                && completion.complete(replicas(), level, preferences)) {
+            respond(effects);
+            return;
+        }
+        if (fetchUnmatchedDigest(effects) || tracker.isReachable() || (mayComplete && anyInState(State.PENDING))) {
             if (!anyInState(State.PENDING)) {
                 tryFallbackOrFail(effects);
             } else if (ownersSlow && options.failFast() && tracker.isReached()) {

@@ -4,11 +4,15 @@ import io.gramme.node.base.metrics.CoordinatorMetrics.Operation;
 import io.gramme.node.base.requests.RequestTimeline;
 import io.gramme.node.base.requests.RequestTimeline.ReplicaAction;
 import io.gramme.node.cluster.transport.FeedMessage.DurableRead;
+import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.ReplicaMessage.Preparation;
+import io.gramme.node.cluster.transport.ReplicaMessage.PreparedRead;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadMode;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
+import io.gramme.node.cluster.transport.ReplicaMessage.RequestState;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -30,7 +34,9 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
 import io.gramme.ring.Key;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +72,10 @@ public final class ReadOperation implements RequestTimer.Timed {
     private boolean measured;
 
     private @Nullable LateReplies lateReplies;
+    private @Nullable Preparation preparation;
+    private Consumer<List<RequestState>> onRequestStates = states -> {};
+    /** Each owner's first response, because a second query finds the announcement of the first. */
+    private Map<Integer, List<RequestState>> requestStates = Map.of();
     /** Created for the first stale owner. */
     private @Nullable ReadRepair repair;
 
@@ -101,6 +111,18 @@ public final class ReadOperation implements RequestTimer.Timed {
     /** The key, the requirements on the result, and the recorder of timings. */
     public record Query(
             Key key, ConsistencyLevel level, ReadCore.Options options, int budgetMillis, RequestTimeline phases) {}
+
+    /**
+     * Announces a write to the owners with the read. Call before the start.
+     *
+     * @param onRequests receives the states of the requests from each owner that counts, just before a successful result
+     */
+    public ReadOperation preparing(@Nullable Preparation announced, Consumer<List<RequestState>> onRequests) {
+        preparation = announced;
+        onRequestStates = onRequests;
+        requestStates = announced == null ? Map.of() : new HashMap<>();
+        return this;
+    }
 
     /** Returns a record's version hash, using the value from the index for the local copy. */
     @SuppressWarnings("ReferenceEquality") // the cached hash belongs to that instance only
@@ -213,7 +235,13 @@ public final class ReadOperation implements RequestTimer.Timed {
         }
         ReadMode mode =
                 replicaQuery.fullRecord() ? ReadMode.FULL : localHash != 0 ? ReadMode.UNLESS_KNOWN : ReadMode.DIGEST;
-        ReplicaRead read = new ReplicaRead(route.partition(), route.replicaSetVersion(), mode, localHash, key);
+        ReplicaRead read = new ReplicaRead(
+                route.partition(),
+                route.replicaSetVersion(),
+                mode,
+                localHash,
+                key,
+                preparationFor(replicaQuery.node()));
         RequestTimeline.PendingReplicaRequest timing = startTiming(replicaQuery.node());
         Request request =
                 query.options().durable() ? new DurableRead(read) : Shard.withTraceContext(route, timing, read);
@@ -234,6 +262,10 @@ public final class ReadOperation implements RequestTimer.Timed {
         });
     }
 
+    private @Nullable Preparation preparationFor(int node) {
+        return route.preferences().current().contains(node) ? preparation : null;
+    }
+
     /** Waits for the newer ring that a replica reported, then restarts the read unless it has completed. */
     private boolean awaitRing() {
         if (state == State.RUNNING && !core.hasResponded() && shard.awaitRing(route.epoch(), this::restart)) {
@@ -252,6 +284,7 @@ public final class ReadOperation implements RequestTimer.Timed {
             if (refusal == null) {
                 new ReadOperation(shard, newRoute, retry, onRead)
                         .chargedTo(memory.requestId())
+                        .preparing(preparation, onRequestStates)
                         .start();
             } else {
                 onRead.accept(new QuorumRead.Failed(refusal));
@@ -267,7 +300,12 @@ public final class ReadOperation implements RequestTimer.Timed {
     }
 
     private List<ReadEffect> onReplicaReply(int node, Reply reply) {
-        if (reply instanceof ReadRecord record) {
+        if (reply instanceof PreparedRead prepared
+                && preparation != null
+                && prepared.requests().size() == preparation.requests().size()) {
+            requestStates.putIfAbsent(node, prepared.requests());
+            return onReplicaReply(node, prepared.reply());
+        } else if (reply instanceof ReadRecord record) {
             try {
                 KeyRecord decoded = RecordCodec.decode(record.record());
                 return tryKeep(decoded) ? core.onRecord(node, record.hintedFor(), decoded) : List.of();
@@ -288,6 +326,16 @@ public final class ReadOperation implements RequestTimer.Timed {
         if (store == null) {
             apply(core.onError(self, "not a ring member"));
             return;
+        }
+        Preparation announced = preparationFor(self);
+        if (announced != null) {
+            List<RequestState> states =
+                    shard.prepare(store, key, announced, route.view().self());
+            if (states == null) {
+                apply(core.onError(self, Refusal.Reason.BUSY.text()));
+                return;
+            }
+            requestStates.putIfAbsent(self, states);
         }
         RequestTimeline.PendingReplicaRequest timing = startTiming(self);
         LocalCopy.ReadResponse vote = shard.localCopy(store, route, key, 0).readResponse();
@@ -318,6 +366,13 @@ public final class ReadOperation implements RequestTimer.Timed {
     private void respond(Respond respond) {
         QuorumResult result = respond.result();
         if (result.failure() == null) {
+            for (int i = 0; preparation != null && i < core.replicas().size(); i++) {
+                QueriedReplica replica = core.replicas().get(i);
+                List<RequestState> states = requestStates.get(replica.node());
+                if (states != null && replica.counted) {
+                    onRequestStates.accept(states);
+                }
+            }
             lateReplies = measured ? new LateReplies(shard, respond.merged()) : null;
             onRead.accept(new QuorumRead.Merged(respond.merged(), core.achievedQuorum(route.epoch())));
             return;

@@ -24,6 +24,7 @@ import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.read.QuorumRead;
 import io.gramme.node.replication.coordinator.read.ReadCore;
 import io.gramme.node.replication.coordinator.read.ReadOperation;
+import io.gramme.node.replication.coordinator.read.SloppyCompletion;
 import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.CausalContext;
@@ -65,6 +66,7 @@ public final class MultiRegionRead {
     private final List<RemoteRead> regionReads = new ArrayList<>(0);
 
     private @Nullable String chargedRequestId;
+    private @Nullable SloppyCompletion completion;
     private @Nullable KeyRecord localRecord;
     private @Nullable KeyRecord merged;
 
@@ -93,9 +95,16 @@ public final class MultiRegionRead {
         return this;
     }
 
+    /** Sets the rule by which fallbacks complete the local quorum. */
+    public MultiRegionRead completedBy(SloppyCompletion rule) {
+        completion = rule;
+        return this;
+    }
+
     /** @param spareSlots see {@link ReadOperation#start(int)} */
     public void start(int spareSlots) {
-        ReadCore.Options options = new ReadCore.Options(request.consistent(), request.readAfter(), true);
+        ReadCore.Options options =
+                new ReadCore.Options(request.consistent(), request.readAfter(), true).completedBy(completion);
         ReadOperation.Query query = new ReadOperation.Query(
                 request.key(),
                 level,

@@ -10,13 +10,17 @@ import io.gramme.node.cluster.membership.RingDeltas;
 import io.gramme.node.cluster.transport.FeedMessage.DurableRead;
 import io.gramme.node.cluster.transport.Refusal;
 import io.gramme.node.cluster.transport.Refusal.NotServed;
+import io.gramme.node.cluster.transport.ReplicaMessage.Preparation;
+import io.gramme.node.cluster.transport.ReplicaMessage.PreparedRead;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadMode;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
+import io.gramme.node.cluster.transport.ReplicaMessage.ReadReply;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadUnreadable;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaRead;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
+import io.gramme.node.cluster.transport.ReplicaMessage.RequestState;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteAck;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteKind;
 import io.gramme.node.cluster.transport.ReplicaMessage.WriteStatus;
@@ -230,6 +234,8 @@ public final class ReplicaService {
                             epoch(), deltas.since(write.replicaSetVersion().ringEpoch())));
         } else if (!copy.isWritable()) {
             refuse(responder, new NotServed(Refusal.Reason.NOT_READY));
+        } else if (write.ballot() != 0 && !shard.fences.admits(write.key(), responder.from(), write.ballot())) {
+            refuse(responder, new NotServed(Refusal.Reason.BUSY));
         } else if (write.targetMissed()) {
             store.targetMisses().recordMiss(write.partition(), recorded -> {
                 if (recorded) {
@@ -345,7 +351,14 @@ public final class ReplicaService {
             return;
         }
         boolean isOwner = ownsPartition(read.partition(), false);
-        Reply reply;
+        Preparation preparation = read.preparation();
+        List<RequestState> requests =
+                preparation == null ? List.of() : shard.prepare(store, read.key(), preparation, responder.from());
+        if (requests == null) {
+            refuse(responder, new NotServed(Refusal.Reason.BUSY));
+            return;
+        }
+        ReadReply reply;
         try (MemoryHold memory = knownEntry(store, read) != null
                 ? MemoryHold.untracked()
                 : shard.recordMemory.tryHoldForReplica(read.key(), isOwner)) {
@@ -360,12 +373,12 @@ public final class ReplicaService {
         if (durable) {
             store.records().whenDurable(read.key(), () -> reply(responder, reply));
         } else {
-            reply(responder, reply);
+            reply(responder, requests.isEmpty() ? reply : new PreparedRead(reply, requests));
         }
     }
 
     /** An untrusted record or hint is reported as unreadable, so that it does not count. */
-    private Reply readCopy(ShardStore store, ReplicaRead read) {
+    private ReadReply readCopy(ShardStore store, ReplicaRead read) {
         boolean isOwner = ownsPartition(read.partition(), false);
         if (!shard.trust().allowsRead(read.partition(), read.key(), shard.ports.guard())) {
             return new ReadUnreadable(!isOwner);
@@ -377,7 +390,7 @@ public final class ReplicaService {
      * Returns the stored bytes without decoding them. If the coordinator already has the same versions, the index entry
      * is sufficient and the record is not read.
      */
-    private Reply readOwned(ShardStore store, ReplicaRead read) {
+    private ReadReply readOwned(ShardStore store, ReplicaRead read) {
         Storage.HeaderFound known = knownEntry(store, read);
         if (known != null) {
             return new ReadDigest(
@@ -415,7 +428,7 @@ public final class ReplicaService {
         }
     }
 
-    private static Reply readHint(ShardStore store, Key key) {
+    private static ReadReply readHint(ShardStore store, Key key) {
         HintStore.Lookup lookup = store.hints().lookup(key);
         if (lookup instanceof HintStore.Hint hint) {
             return new ReadRecord(

@@ -13,6 +13,7 @@ import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.read.QuorumRead;
 import io.gramme.node.replication.coordinator.read.ReadCore;
 import io.gramme.node.replication.coordinator.read.ReadOperation;
+import io.gramme.node.replication.coordinator.read.SloppyCompletion;
 import io.gramme.node.replication.coordinator.read.SpareOwners;
 import io.gramme.node.replication.coordinator.read.VersionSearch;
 import io.gramme.node.replication.coordinator.relay.MultiRegionRead;
@@ -81,14 +82,17 @@ final class ReadHandler implements RequestHandler<ReadRequest, ReadResult> {
                     .onRequest(request.key(), false, bytes, request.timeline().startedNanos());
             onResult.accept(result);
         };
+        SloppyCompletion completion = SloppyCompletion.forValues(shard, bucket);
         if (route.ring().regions().isMultiRegion()) {
             ReadRequest resolved = request.withRegions(Quorums.readRegions(request, bucket));
             new MultiRegionRead(relays, route, resolved, level, onRead)
+                    .completedBy(completion)
                     .chargedTo(request.requestId())
                     .start(spareSlots);
             return;
         }
-        ReadCore.Options options = new ReadCore.Options(request.consistent(), request.readAfter(), true);
+        ReadCore.Options options =
+                new ReadCore.Options(request.consistent(), request.readAfter(), true).completedBy(completion);
         ReadOperation.Query query =
                 new ReadOperation.Query(request.key(), level, options, shard.budgetMillis(request), request.timeline());
         new ReadOperation(shard, route, query, onRead)

@@ -207,7 +207,7 @@ final class WriteHandler implements RequestHandler<WriteRequest, WriteResult> {
 
     private boolean mayServe(Route route, WriteRequest request) {
         boolean actsAsFallback =
-                shard.isSloppy(request.key()) && shard.mayActAsFallback() && !localWrites.changesDocument(request);
+                shard.isSloppy(request.key()) && shard.mayActAsFallback() && !localWrites.needsOwner(request, route);
         return shard.mayIssueDots(route) && (route.preferences().selfIsOwner() || actsAsFallback);
     }
 }

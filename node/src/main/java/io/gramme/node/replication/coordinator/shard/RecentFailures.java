@@ -36,10 +36,13 @@ final class RecentFailures {
         }
     }
 
+    /** Whether the last attempt failed. */
+    boolean hasFailed(int node) {
+        return node < failedAtNanos.length && failedAtNanos[node] != NEVER;
+    }
+
     /** Whether the last attempt failed less than a second ago. */
     boolean failedRecently(int node, long nowNanos) {
-        return node < failedAtNanos.length
-                && failedAtNanos[node] != NEVER
-                && nowNanos - failedAtNanos[node] < WINDOW_NANOS;
+        return hasFailed(node) && nowNanos - failedAtNanos[node] < WINDOW_NANOS;
     }
 }

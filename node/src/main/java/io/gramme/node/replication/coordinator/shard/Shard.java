@@ -9,9 +9,12 @@ import io.gramme.node.base.traces.OpenSpan;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.membership.ClusterView;
 import io.gramme.node.cluster.membership.ClusterViews;
+import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.cluster.transport.Failure;
 import io.gramme.node.cluster.transport.PeerOutcome;
 import io.gramme.node.cluster.transport.Refusal;
+import io.gramme.node.cluster.transport.ReplicaMessage.Preparation;
+import io.gramme.node.cluster.transport.ReplicaMessage.RequestState;
 import io.gramme.node.cluster.transport.Reply;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.cluster.transport.TraceMessage.Traced;
@@ -30,7 +33,9 @@ import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.document.DocumentRenderer;
+import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.Prefetcher;
+import io.gramme.node.store.storage.RecordStore;
 import io.gramme.node.store.storage.ReplicaTrust;
 import io.gramme.node.store.terms.IndexSpec;
 import io.gramme.ring.Epoch;
@@ -65,6 +70,9 @@ public final class Shard {
     public final Quotas quotas;
     public final RecordMemory recordMemory = new RecordMemory(this);
     public final HybridClock hybridClock = new HybridClock(0);
+    public final ConditionFences fences;
+    public final RequestMemory requests;
+    public final Outages outages = new Outages();
 
     private final RecentFailures failures = new RecentFailures();
     private final FallbackOrder fallbacks = new FallbackOrder();
@@ -88,7 +96,14 @@ public final class Shard {
         this.timer = new RequestTimer(ports.clock(), ports.timers(), ports.guard());
         this.inFlight = new InFlightRequests(ports.timers(), ports.guard());
         this.pauses = new PauseDetector(ports.clock(), ports.timers());
-        ports.views().onChange((before, after) -> onRingChanged(before.ring(), after.ring()));
+        long startMillis = ports.clock().wallMillis();
+        this.fences = new ConditionFences(ConditionFences.MAX_KEYS, startMillis);
+        this.requests = new RequestMemory(RequestMemory.MAX_PER_GENERATION, startMillis);
+        outages.onView(ports.views().current(), startMillis);
+        ports.views().onChange((before, after) -> {
+            outages.onView(after, ports.clock().wallMillis());
+            onRingChanged(before.ring(), after.ring());
+        });
     }
 
     @SuppressWarnings("ReferenceEquality") // rings are shared snapshots
@@ -122,6 +137,31 @@ public final class Shard {
         store = openedStore;
         prefetcher = openedStore.records().storage().prefetcher();
         prefetcher.retain(inFlight::keys);
+        openedStore
+                .records()
+                .onMerged((key, side, merged) ->
+                        requests.onReplaced(key, side, merged, ports.clock().wallMillis()));
+    }
+
+    /**
+     * Takes an owner's part in the read before a write.
+     *
+     * @return the state of each request, or {@code null} if another coordinator has a higher ballot
+     */
+    public @Nullable List<RequestState> prepare(
+            ShardStore openStore, Key key, Preparation preparation, NodeId coordinator) {
+        long nowMillis = ports.clock().wallMillis();
+        if (preparation.ballot() != 0 && !fences.promise(key, coordinator, preparation.ballot(), nowMillis)) {
+            return null;
+        }
+        if (!preparation.requests().isEmpty()
+                && requests.hasJustStarted(nowMillis)
+                && openStore.records().lookup(KeySpace.LIVE, key) instanceof RecordStore.Present present) {
+            requests.onStoredRecord(present.stored().record());
+        }
+        return preparation.requests().stream()
+                .map(request -> requests.announce(key, request, nowMillis))
+                .toList();
     }
 
     /** Sets the source of each bucket's secondary indexes, whose limits writes must respect. Call before serving. */
@@ -239,6 +279,24 @@ public final class Shard {
      */
     public boolean isUsable(int node) {
         return ports.views().current().peer(node).reachable() || !failures.failedRecently(node, nowNanos());
+    }
+
+    /** Whether a member is this node, or shows no sign of a failure. */
+    public boolean isResponsive(int node) {
+        ClusterView view = ports.views().current();
+        ClusterView.PeerView peer = view.peer(node);
+        return node == view.selfIndex()
+                || (peer.reachable() && peer.liveness() != Liveness.SUSPECT && !failures.hasFailed(node));
+    }
+
+    /** Returns the number of a partition's current owners that are {@linkplain #isResponsive responsive}. */
+    public int responsiveOwners(Route route) {
+        ReplicaSet owners = route.preferences().current();
+        int count = 0;
+        for (int slot = 0; slot < owners.size(); slot++) {
+            count += isResponsive(owners.owner(slot)) ? 1 : 0;
+        }
+        return count;
     }
 
     /** Whether a fallback may coordinate writes of the key. */

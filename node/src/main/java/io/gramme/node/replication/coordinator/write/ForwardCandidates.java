@@ -16,7 +16,7 @@ import java.util.List;
  *
  * <p>A conditional write takes the owners in the order of the replica set instead, this node included. All nodes then
  * send competing writes of a key to the same owner, which evaluates their conditions one at a time. A write of a
- * document does so too, so that patches share commits, and goes to no fallback.
+ * document does so too, so that patches share commits, and goes to no fallback. Nor does a write that needs a majority.
  */
 final class ForwardCandidates {
     private final Route route;
@@ -43,7 +43,9 @@ final class ForwardCandidates {
         Comparator<Integer> preference =
                 Comparator.comparing(this::isSuspectOrDead).thenComparing(this::reportsDiskFull);
         nodes.sort(isConditional ? preference : preference.thenComparingInt(shard::requestsInFlight));
-        for (int fallback : shard.isSloppy(request.key()) && !changesDocument ? preferences.fallbacks() : new int[0]) {
+        for (int fallback : shard.isSloppy(request.key()) && !localWrites.needsOwner(request, route)
+                ? preferences.fallbacks()
+                : new int[0]) {
             if (preferences.isUsable(fallback)) {
                 (isReachable(fallback) ? nodes : unreachable).add(fallback);
             }

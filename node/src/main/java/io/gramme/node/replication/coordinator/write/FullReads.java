@@ -15,6 +15,8 @@ import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.MalformedRecordException;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.RecordedRequest;
+import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.node.store.storage.ChangeCause;
 import io.gramme.node.store.storage.Storage;
@@ -33,14 +35,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a document is read from all its owners, and reads those of other regions. Only owners coordinate
- * patches, so such a full read shows every patch that was applied, and old receipts and expired entries are dropped only after one. It also
+ * Decides when a key is read from all its owners, and reads those of other regions. Only owners coordinate
+ * patches, so such a full read shows every patch that was applied, and old receipts and expired entries are dropped only after one, as are a plain key's requests from an outage. It also
  * proves that whatever a client's context covers beyond the record has been purged or trimmed.
  *
  * <p>A patch must not wait for another region. With several regions, the read for old receipts therefore runs in the
  * background, and the key's next commit drops them. Confined to the shard's event loop.
  */
 final class FullReads {
+    /** The number of a plain key's requests from an outage that justifies a read from all owners. */
+    private static final int MIN_UNSETTLED = 3;
+
     private static final int MAX_IN_FLIGHT = 64;
     private static final int MAX_COMPLETED = 4_096;
     private static final long BUDGET_MILLIS = 5_000;
@@ -61,9 +66,10 @@ final class FullReads {
     }
 
     /** Whether a commit should first read all owners itself, which it does only if they are in one region. */
-    boolean isNeededBeforeCommit(Route route, KeyRecord local, boolean lacksContext) {
+    boolean isNeededBeforeCommit(Route route, KeyRecord local, boolean isPatch, boolean lacksContext) {
         return !route.ring().regions().isMultiRegion()
-                && (lacksContext || (route.ring().target(route.partition()).isEmpty() && isCleanupDue(route, local)))
+                && (lacksContext
+                        || (route.ring().target(route.partition()).isEmpty() && isCleanupDue(route, local, isPatch)))
                 && Arrays.stream(route.preferences().owners()).allMatch(route.preferences()::isUsable);
     }
 
@@ -72,15 +78,22 @@ final class FullReads {
         lastFailureNanos = shard.nowNanos();
     }
 
-    private boolean isCleanupDue(Route route, KeyRecord local) {
-        boolean paused = lastFailureNanos != null && shard.nowNanos() - lastFailureNanos < BACKOFF_NANOS;
-        return !paused
-                && (PatchReceipts.needsCleanup(local, shard.ports.clock().wallMillis())
-                        || mayLackRenewal(route, local));
+    private boolean isCleanupDue(Route route, KeyRecord local, boolean isPatch) {
+        if (lastFailureNanos != null && shard.nowNanos() - lastFailureNanos < BACKOFF_NANOS) {
+            return false;
+        }
+        long wallMillis = shard.ports.clock().wallMillis();
+        if (isPatch) {
+            return PatchReceipts.needsCleanup(local, wallMillis) || mayLackRenewal(route, local);
+        }
+        return RecordedRequest.countWithTwin(local, RequestId.endedUpToHlc(wallMillis)) >= shard.scaled(MIN_UNSETTLED)
+                && RecordedRequest.countWithTwin(local, shard.outages.affectedUpToHlc()) > 0
+                && shard.responsiveOwners(route)
+                        == route.preferences().current().size();
     }
 
     /** Whether the record has expired entries, which another owner may have renewed. */
-    boolean mayLackRenewal(Route route, KeyRecord record) {
+    private boolean mayLackRenewal(Route route, KeyRecord record) {
         long wallMillis = shard.ports.clock().wallMillis();
         return route.ring().level().allows(FeatureLevel.PATH_OPERATIONS)
                 && record.siblings().stream()
@@ -104,13 +117,15 @@ final class FullReads {
      * @return the wall-clock time at which it began, or 0 if there is none for this store and ring version
      */
     @SuppressWarnings("ReferenceEquality") // a new identity comes with a new store
-    long takeReadStartMillis(ShardStore store, Route route, Key key, KeyRecord local) {
+    long takeReadStartMillis(ClientWrite write, Route route, KeyRecord local, boolean isPatch) {
+        ShardStore store = write.store();
+        Key key = write.key();
         Completed read = completed.remove(key);
         if (read != null && read.store == store && read.epoch.equals(route.epoch())) {
             return read.startMillis;
         }
         boolean hasCapacity = inFlight.size() < shard.scaled(MAX_IN_FLIGHT) && !inFlight.contains(key);
-        if (hasCapacity && canReadAcrossRegions(route) && isCleanupDue(route, local)) {
+        if (hasCapacity && canReadAcrossRegions(route) && isCleanupDue(route, local, isPatch)) {
             readInBackground(store, route, key);
         }
         return 0;

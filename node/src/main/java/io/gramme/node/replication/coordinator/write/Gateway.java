@@ -125,7 +125,7 @@ public final class Gateway {
                             deadlineNanos,
                             onDone),
                     level,
-                    new Replication.Round(route, copy, new WriteCore(level, route.preferences())),
+                    new Replication.Round(route, copy, new WriteCore(level, route.preferences()), 0),
                     incoming.record());
         }
     }

@@ -88,11 +88,7 @@ final class IndexLimits {
         }
         String excess = "the write would leave " + siblings.size() + " siblings, which together have more than "
                 + Terms.MAX_VALUE_BYTES + " bytes or " + Terms.MAX_TERMS + " combinations of the indexed fields";
-        boolean mayHaveExpired =
-                before.siblings().stream().anyMatch(sibling -> sibling.content().expiryMillis() != 0);
-        String remedy = "read, merge and write with the context"
-                + (mayHaveExpired ? ", also that of a 404: an expired value counts for about 20 seconds" : "");
-        return refusal(excess, index.getKey(), remedy, route);
+        return refusal(excess, index.getKey(), "read, merge and write with the context", route);
     }
 
     static @Nullable RequestFailure checkDocument(

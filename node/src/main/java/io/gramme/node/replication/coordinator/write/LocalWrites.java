@@ -24,12 +24,14 @@ public final class LocalWrites {
     final Shard shard;
     final Relays relays;
     final ForwardDelays forwardDelays = new ForwardDelays();
-    private final PatchQueues patches;
+    final FullReads fullReads;
+    final PatchQueues patches;
 
     public LocalWrites(Shard shard, Relays relays) {
         this.relays = relays;
         this.shard = shard;
-        this.patches = new PatchQueues(shard);
+        this.fullReads = new FullReads(shard);
+        this.patches = new PatchQueues(shard, fullReads);
     }
 
     /**
@@ -88,6 +90,9 @@ public final class LocalWrites {
     void coordinate(ClientWrite write, Route route) {
         Quorums.Result quorum = Quorums.write(write.request().options(), write.bucket(), shard.settings, route);
         ConsistencyLevel level = quorum.level();
+        if (level != null && write.request().needsMajority(write.bucket(), route.ring())) {
+            level = level.withMajorityOf(route.preferences().current());
+        }
         RequestFailure refusal =
                 level == null ? quorum.failure() : WriteConditions.checkDeleteContext(write.request(), route);
         if (level == null || refusal != null) {
@@ -95,12 +100,18 @@ public final class LocalWrites {
         } else if (write.request().changesDocument(write.bucket())) {
             patches.submit(write, route, level);
         } else {
-            new WriteOperation(write, route, level, patches).start();
+            new WriteOperation(write, route, level, this).advance();
         }
     }
 
-    /** Whether the write changes a document, so that only an owner may coordinate it. */
-    public boolean changesDocument(WriteRequest request) {
+    /** Whether only an owner may coordinate the write. */
+    public boolean needsOwner(WriteRequest request, Route route) {
+        BucketSettings bucket = shard.ports.buckets().settings(request.key().bucket());
+        return request.changesDocument(bucket) || request.needsMajority(bucket, route.ring());
+    }
+
+    /** Whether the write changes a document. */
+    boolean changesDocument(WriteRequest request) {
         return request.changesDocument(
                 shard.ports.buckets().settings(request.key().bucket()));
     }

@@ -10,7 +10,6 @@ import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.replication.coordinator.quorum.Route;
-import io.gramme.node.replication.coordinator.read.QuorumRead;
 import io.gramme.node.replication.coordinator.shard.Failures;
 import io.gramme.node.replication.coordinator.shard.LocalCopy;
 import io.gramme.node.replication.coordinator.shard.Shard;
@@ -27,6 +26,7 @@ import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.StoredRecord;
 import io.gramme.node.store.document.DocumentEditor;
 import io.gramme.node.store.document.DocumentRenderer;
+import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.node.store.storage.Storage;
 import io.gramme.ring.FeatureLevel;
 import io.gramme.ring.Key;
@@ -36,7 +36,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One commit of patches to a document: it reads other replicas if necessary, applies the patches to this owner's copy
+ * One commit of patches to a document: it reads other replicas, applies the patches to this owner's copy
  * in one event loop task, and passes the record to a {@link Replication}. Confined to the shard's event loop.
  */
 final class PatchCommit {
@@ -52,30 +52,12 @@ final class PatchCommit {
     private final Shard shard;
     private final ShardStore store;
     private final Route route;
-    private final FullReads fullReads;
+
     private final Runnable onEnd;
     private final LocalCopy copy;
     private final WritePreparation preparation;
-    private State state = State.NEW;
-    /** Whether another owner's copy was read in place of the unreadable local one. */
-    private boolean recovered;
-    /** The wall-clock time at which a read began to which all owners responded, or 0; see {@link FullReads}. */
+    /** The start of a read to which all owners responded, or 0; see {@link FullReads}. */
     private long fullReadMillis;
-    /** Whether patches without a read would hide entries as expired, which another owner may have renewed. */
-    private boolean mayLackRenewal;
-
-    /** A commit skips the reads that it does not need. It goes back only to recover a copy that became unreadable. */
-    private enum State {
-        NEW,
-        READING_ALL_OWNERS,
-        READING_QUORUM,
-        /** Reading a quorum with another owner's copy, because the local one is unreadable. */
-        RECOVERING,
-        READING_ALL_REGIONS,
-        READING_RECEIPTS,
-        /** Rejected, or handed over to replication. */
-        OVER
-    }
 
     /** @param patches one patch, or several that can share a commit */
     PatchCommit(List<PendingPatch> patches, Route route, FullReads fullReads, Runnable onEnd) {
@@ -88,33 +70,45 @@ final class PatchCommit {
         this.shard = leadPatch.write.shard();
         this.store = leadPatch.write.store();
         this.route = route;
-        this.fullReads = fullReads;
+
         this.onEnd = onEnd;
         this.copy = shard.ownedCopy(store, route.partition(), leadPatch.write.key());
-        this.preparation = new WritePreparation(leadPatch.write, route);
+        WritePreparation.Subject subject = new WritePreparation.Subject(
+                leadPatch.write,
+                patches.stream().map(patch -> patch.check).toList(),
+                leadPatch.level,
+                true,
+                leadPatch.needsRead(),
+                leadPatch.patch.canRemove() ? leadPatch.request().context() : null);
+        this.preparation = new WritePreparation(subject, route, fullReads);
     }
 
-    void start() {
+    /** Starts the commit, and continues it after each read. */
+    void advance() {
         if (!mayCoordinate()) {
             return;
         }
         StoredRecord local = copy.lookup();
-        mayLackRenewal = local != null && !leadPatch.needsRead() && fullReads.mayLackRenewal(route, local.record());
-        if (local != null && fullReads.isNeededBeforeCommit(route, local.record(), lacksContext(local.record()))) {
-            readAllOwners();
-        } else if (local == null || leadPatch.needsRead()) {
-            readQuorum(local == null);
-        } else if (mayBeOutdated()) {
-            readReceipts(null);
-        } else {
-            apply(local);
+        StoredRecord base = preparation.baseRecord(local);
+        RequestFailure failure = preparation.checkWriteQuorum(new WriteCore(leadPatch.level, route.preferences()));
+        if (failure == null
+                && preparation.startRead(
+                        local, base.record(), new WritePreparation.Continuation(this::advance, this::failBeforeEdit))) {
+            return;
         }
+        failure = failure != null ? failure : preparation.checkFence(base.record());
+        if (failure != null) {
+            failBeforeEdit(failure);
+            return;
+        }
+        fullReadMillis = preparation.takeFullReadMillis(base.record());
+        apply(base, store.coordination().markerFor(base, CausalContext.EMPTY), CHECK_RESULT_ONLY);
     }
 
-    private void transitionTo(State next) {
-        boolean legal = state != State.OVER && (next.compareTo(state) > 0 || (next == State.RECOVERING && !recovered));
-        Invariants.check(legal, "patches of %s: %s after %s", leadPatch.write.key(), next, state);
-        state = next;
+    private void failBeforeEdit(RequestFailure failure) {
+        StoredRecord local = copy.lookup();
+        patches.forEach(patch -> patch.respond(preparation.failureOf(patch.check, failure, local)));
+        onEnd.run();
     }
 
     /** Returns {@code true}, or refuses the patches. It must be called again after every wait. */
@@ -135,108 +129,6 @@ final class PatchCommit {
         return false;
     }
 
-    private boolean lacksContext(KeyRecord record) {
-        CausalContext context = leadPatch.request().context();
-        return context != null
-                && leadPatch.patch.canRemove()
-                && !record.context().covers(context);
-    }
-
-    private void readAllOwners() {
-        transitionTo(State.READING_ALL_OWNERS);
-        long wallMillis = shard.ports.clock().wallMillis();
-        preparation.readOwners(route.preferences().current().size(), optionalReadMillis(), outcome -> {
-            if (outcome instanceof QuorumRead.Merged read) {
-                fullReadMillis = wallMillis;
-                onRead(read.merged());
-                return;
-            }
-            fullReads.onFailed();
-            if (leadPatch.needsRead()) {
-                readQuorum(false);
-            } else {
-                readReceipts(null);
-            }
-        });
-    }
-
-    private boolean mayBeOutdated() {
-        return mayLackRenewal || patches.stream().anyMatch(patch -> PatchRetries.mayBeDuplicate(patch.request()));
-    }
-
-    /**
-     * This owner may have missed a renewal, or an earlier attempt and the eviction of its receipt. If it is cut off, it
-     * proceeds.
-     *
-     * @param earlierRead the result of an earlier read, which may have reached fewer owners than a majority
-     */
-    private void readReceipts(@Nullable KeyRecord earlierRead) {
-        if (!mayBeOutdated()) {
-            onRead(earlierRead);
-            return;
-        }
-        transitionTo(State.READING_RECEIPTS);
-        int majority = route.preferences().current().size() / 2 + 1;
-        preparation.readOwners(majority, optionalReadMillis(), outcome -> {
-            KeyRecord found = outcome instanceof QuorumRead.Merged read ? read.merged() : null;
-            onRead(WritePreparation.merge(earlierRead, found));
-        });
-    }
-
-    private long optionalReadMillis() {
-        return Math.min(leadPatch.write.remainingMillis() / 4, shard.settings.fallbackDelayMillis());
-    }
-
-    /** @param unreadable whether the local copy is unreadable, so that another owner's copy is required */
-    private void readQuorum(boolean unreadable) {
-        transitionTo(unreadable ? State.RECOVERING : State.READING_QUORUM);
-        preparation.readQuorum(
-                leadPatch.patch.canRemove() ? leadPatch.request().context() : null, unreadable, outcome -> {
-                    if (outcome instanceof QuorumRead.Merged merged) {
-                        recovered = unreadable;
-                        readReceipts(merged.merged());
-                    } else {
-                        onQuorumMissed(((QuorumRead.Failed) outcome).failure());
-                    }
-                });
-    }
-
-    /** A context that no quorum covers may be from another region, or name actors that were trimmed. */
-    private void onQuorumMissed(RequestFailure failure) {
-        if (failure.reason() != Reason.STALE || !FullReads.canReadAcrossRegions(route)) {
-            fail(failure);
-            return;
-        }
-        transitionTo(State.READING_ALL_REGIONS);
-        fullReads.readAcrossRegions(
-                store, route, leadPatch.write.key(), leadPatch.write.remainingMillis(), complete -> {
-                    if (complete) {
-                        onRead(null);
-                    } else {
-                        fail(failure);
-                    }
-                });
-    }
-
-    private void onRead(@Nullable KeyRecord merged) {
-        if (!mayCoordinate()) {
-            return;
-        }
-        StoredRecord local = copy.lookup();
-        if (local == null && !recovered) {
-            readQuorum(true);
-        } else {
-            apply(preparation.baseRecord(local, merged));
-        }
-    }
-
-    private void apply(StoredRecord base) {
-        if (fullReadMillis == 0 && !recovered) {
-            fullReadMillis = fullReads.takeReadStartMillis(store, route, leadPatch.write.key(), base.record());
-        }
-        apply(base, store.coordination().markerFor(base, CausalContext.EMPTY), CHECK_RESULT_ONLY);
-    }
-
     /**
      * An edit cannot be undone, so if the result exceeds a limit, the patches are applied to the base again.
      *
@@ -249,19 +141,11 @@ final class PatchCommit {
         if (route.ring().level().allows(FeatureLevel.PATH_OPERATIONS)) {
             editor.keepEntriesThatExpiredAfter(fullReadMillis);
         }
-        WriteCore core = new WriteCore(leadPatch.level, route.preferences());
-        RequestFailure failure = preparation.checkWriteQuorum(core);
-        if (failure != null) {
-            patches.forEach(patch -> patch.respond(
-                    editor.containsPatch(patch.tag, patch.patch) ? failure.withOutcome(Outcome.UNKNOWN) : failure));
-            end();
-            return;
-        }
         List<PendingPatch> included = new ArrayList<>(patches.size());
         for (int i = 0; i < patches.size(); i++) {
             PendingPatch patch = patches.get(i);
             KeyRecord before = i >= checkFrom ? editor.buildRecord() : null;
-            if (!patch.hasResponded() && edit(editor, patch, wallMillis)) {
+            if (!patch.hasResponded() && edit(editor, base.record(), patch, wallMillis)) {
                 RequestFailure excess = before == null ? null : checkLimits(before, editor, patch);
                 if (excess != null) {
                     patch.respond(excess);
@@ -272,7 +156,7 @@ final class PatchCommit {
             }
         }
         if (included.isEmpty()) {
-            end();
+            onEnd.run();
             return;
         }
         if (checkFrom == CHECK_RESULT_ONLY && checkLimits(base.record(), editor, null) != null) {
@@ -282,7 +166,8 @@ final class PatchCommit {
         if (fullReadMillis != 0) {
             editor.dropOldReceipts(fullReadMillis);
         }
-        replicate(editor, marker, included, new Replication.Round(route, copy, core));
+        WriteCore core = new WriteCore(leadPatch.level, route.preferences());
+        replicate(editor, marker, included, new Replication.Round(route, copy, core, preparation.ballot()));
     }
 
     /** @param patch the only one since {@code before}, or {@code null} for all */
@@ -335,19 +220,23 @@ final class PatchCommit {
     }
 
     /** Returns whether the record now contains the patch. Otherwise its client has a response. */
-    private boolean edit(DocumentEditor editor, PendingPatch patch, long wallMillis) {
+    private boolean edit(DocumentEditor editor, KeyRecord base, PendingPatch patch, long wallMillis) {
         patch.dot = null;
-        RequestFailure refusal =
-                editor.containsPatch(patch.tag, patch.patch) ? null : checkConditions(editor, patch, wallMillis);
+        boolean isRecorded = editor.containsPatch(patch.tag, patch.patch);
+        if (!isRecorded && patch.check.wasApplied() && !base.siblings().isEmpty()) {
+            metrics().retryRecognised();
+            patch.isDuplicate = true;
+            patch.dot = base.siblings().getFirst().dot();
+            return true;
+        }
+        RequestFailure refusal = isRecorded ? null : checkConditions(editor, base, patch, wallMillis);
         if (refusal != null) {
             patch.respond(refusal);
             return false;
         }
         DocumentEditor.Result result = editor.apply(
-                patch.toEdit(wallMillis),
-                shard.hybridClock
-                        .nextTimestamp(wallMillis, editor.timestampFloor())
-                        .hlc());
+                patch.toEdit(wallMillis, preparation.guardsOf(patch.check, base, PatchReceipts.MAX_RECEIPTS)),
+                preparation.nextTimestamp(wallMillis, editor.timestampFloor()));
         if (result instanceof DocumentEditor.Refused refused) {
             patch.respond(WriteConditions.failureOf(refused, route));
         } else if (result instanceof DocumentEditor.Duplicate duplicate) {
@@ -360,12 +249,12 @@ final class PatchCommit {
         return patch.dot != null;
     }
 
-    private @Nullable RequestFailure checkConditions(DocumentEditor editor, PendingPatch patch, long wallMillis) {
+    private @Nullable RequestFailure checkConditions(
+            DocumentEditor editor, KeyRecord base, PendingPatch patch, long wallMillis) {
         WriteRequest request = patch.request();
         RequestFailure late = WriteConditions.checkDeadline(request, patch.write.bucket(), shard, route);
-        RequestFailure refusal = late != null
-                ? late
-                : PatchRetries.refusalWithoutReceipt(request, editor.hasEvictedRecentReceipt(), route);
+        RequestFailure refusal =
+                late != null ? late : patch.check.refusal(base, editor.hasEvictedRecentReceipt(), route);
         if (refusal != null) {
             return refusal;
         }
@@ -385,7 +274,9 @@ final class PatchCommit {
         CausalContext seen = patch.patch.canRemove() ? request.context() : null;
         boolean mayHaveForgotten =
                 seen == null ? editor.hasEvictedRecentReceipt() : editor.hasEvictedReceiptAfter(seen);
-        return failure == null ? null : WriteConditions.allowForCopy(request, failure, mayHaveForgotten);
+        return failure == null
+                ? null
+                : WriteConditions.allowForCopy(request, failure, mayHaveForgotten || patch.check.mayBeForgotten(base));
     }
 
     private void replicate(
@@ -403,7 +294,6 @@ final class PatchCommit {
         boolean reportsBytes = editor.hasChanged() && route.ring().level().allows(FeatureLevel.TENANTS);
         ClientWrite sharedWrite = sharedWriteFor(included, reportsBytes ? sizeBound / included.size() : 0);
         if (!editor.hasChanged()) {
-            transitionTo(State.OVER);
             Replication.replicateDuplicate(
                     sharedWrite, leadPatch.level, round, new LocalWriteResult.Duplicate(record, dot, record.context()));
             return;
@@ -417,10 +307,14 @@ final class PatchCommit {
                     Invariants.checkNotNull(reserveResult.refusal(), "neither reservation nor refusal"), store, route));
             return;
         }
-        transitionTo(State.OVER);
         metrics().committed(included.size(), editor.evictedReceiptCount());
+        shard.requests.onReplaced(
+                leadPatch.write.key(),
+                editor.base(),
+                record,
+                shard.ports.clock().wallMillis());
         LocalWriteResult.Accepted accepted =
-                new LocalWriteResult.Accepted(new StoredRecord(marker, record), dot, record.context(), 0, false);
+                new LocalWriteResult.Accepted(new StoredRecord(marker, record), dot, record.context(), 0);
         Replication.replicateNew(
                 sharedWrite, leadPatch.level, round, new VersionAssigner.Created(reservation, accepted));
     }
@@ -473,11 +367,6 @@ final class PatchCommit {
     /** Ends a commit that has stored nothing. */
     private void fail(RequestFailure failure) {
         patches.forEach(patch -> patch.respond(patch.isDuplicate ? failure.withOutcome(Outcome.UNKNOWN) : failure));
-        end();
-    }
-
-    private void end() {
-        transitionTo(State.OVER);
         onEnd.run();
     }
 }

@@ -2,6 +2,7 @@ package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.node.base.isolation.Work;
 import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.cluster.transport.ReplicaMessage.Preparation;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest;
@@ -24,16 +25,16 @@ import java.util.Map;
  * record, fsync and messages. Admission control bounds the queues. Confined to the shard's event loop.
  */
 final class PatchQueues {
-    private static final int MAX_PER_COMMIT = 256;
+    private static final int MAX_PER_COMMIT = Preparation.MAX_REQUESTS;
 
     private final Shard shard;
     private final FullReads fullReads;
     /** The waiting patches of each key that has a commit in flight. */
     private final Map<Key, KeyQueue> queues = new HashMap<>();
 
-    PatchQueues(Shard shard) {
+    PatchQueues(Shard shard, FullReads fullReads) {
         this.shard = shard;
-        this.fullReads = new FullReads(shard);
+        this.fullReads = fullReads;
         shard.ports.guard().onFailure((work, key) -> {
             // The commit in flight may never end. The waiting patches fail with all other requests of the key.
             if (key != null && (work == Work.REQUEST || work == Work.TASK)) {
@@ -96,7 +97,7 @@ final class PatchQueues {
         }
 
         void commit(List<PendingPatch> patches, Route route) {
-            new PatchCommit(patches, route, fullReads, this::onCommitEnded).start();
+            new PatchCommit(patches, route, fullReads, this::onCommitEnded).advance();
         }
 
         private void onCommitEnded() {

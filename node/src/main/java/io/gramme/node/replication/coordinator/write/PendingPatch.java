@@ -13,6 +13,7 @@ import io.gramme.node.store.causality.DocumentEntry.PatchTag;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.RequestTag;
+import io.gramme.node.store.causality.WriteGuards;
 import io.gramme.node.store.document.DocumentEditor;
 import io.gramme.node.store.document.Patch;
 import java.util.Objects;
@@ -27,6 +28,7 @@ final class PendingPatch implements RequestTimer.Timed {
     final Patch patch;
     final ConsistencyLevel level;
     final @Nullable PatchTag tag;
+    final RequestCheck check;
 
     /** The dot of its receipt, once a commit contains it. */
     @Nullable
@@ -42,6 +44,7 @@ final class PendingPatch implements RequestTimer.Timed {
         this.patch = patch;
         this.level = level;
         this.tag = tagOf(write.request());
+        this.check = new RequestCheck(write, () -> DocumentEditor.fingerprintOf(Objects.requireNonNull(tag), patch));
     }
 
     private static @Nullable PatchTag tagOf(WriteRequest request) {
@@ -69,6 +72,7 @@ final class PendingPatch implements RequestTimer.Timed {
                 && other.isUnconditional()
                 && level.equals(other.level)
                 && needsRead() == other.needsRead()
+                && request().options().returnBody() == other.request().options().returnBody()
                 && needsSameRegions(other);
     }
 
@@ -96,7 +100,7 @@ final class PendingPatch implements RequestTimer.Timed {
         return request().expiryMillis(write.bucket(), wallMillis);
     }
 
-    DocumentEditor.Edit toEdit(long wallMillis) {
+    DocumentEditor.Edit toEdit(long wallMillis, @Nullable WriteGuards guards) {
         Integer bucketMaxBytes = write.bucket().maxValueBytes();
         int maxBytes =
                 bucketMaxBytes != null ? bucketMaxBytes : write.shard().settings.maxValueBytes();
@@ -107,7 +111,8 @@ final class PendingPatch implements RequestTimer.Timed {
                 tag,
                 expiryMillis(wallMillis),
                 options.mode().isRestore() ? Integer.MAX_VALUE : options.scaleLimit(maxBytes),
-                options.scaleLimit(DocumentEditor.MAX_FIELDS));
+                options.scaleLimit(DocumentEditor.MAX_FIELDS),
+                guards);
     }
 
     boolean hasResponded() {

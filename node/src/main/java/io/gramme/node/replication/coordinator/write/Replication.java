@@ -68,8 +68,12 @@ final class Replication implements RequestTimer.Timed {
     /** Counts the record once its request has ended, while a slow replica has not replied. */
     private @Nullable MemoryHold memory;
 
-    /** The state for one ring version: the route, this node's copy, and the decision core. */
-    record Round(Route route, LocalCopy copy, WriteCore core) {}
+    /**
+     * The state for one ring version: the route, this node's copy, and the decision core.
+     *
+     * @param ballot the ballot of a {@link FencedWrite}, or 0
+     */
+    record Round(Route route, LocalCopy copy, WriteCore core, long ballot) {}
 
     /** The record to replicate and the recipient of the result: a client's write, or a record from another region. */
     interface Subject {
@@ -221,7 +225,8 @@ final class Replication implements RequestTimer.Timed {
                 hintedFor.length == 0 ? 0 : level.count(),
                 marked,
                 subject.key(),
-                encoded);
+                encoded,
+                hintedFor.length == 0 ? current.ballot : 0);
         RequestTimeline.PendingReplicaRequest timing =
                 startTiming(hintedFor.length == 0 ? ReplicaAction.WRITE : ReplicaAction.WRITE_HINT, node);
         shard.send(
@@ -348,7 +353,7 @@ final class Replication implements RequestTimer.Timed {
         boolean keepsCopy = sameRole && !locallyRefused;
         LocalCopy copy =
                 keepsCopy ? previous.copy : shard.localCopy(subject.store(), newRoute, subject.key(), level.count());
-        round = new Round(newRoute, copy, new WriteCore(level, newRoute.preferences()));
+        round = new Round(newRoute, copy, new WriteCore(level, newRoute.preferences()), previous.ballot);
         subject.onRoute(newRoute, encoded);
         apply(round.core.start());
         if (!keepsCopy) {

@@ -14,7 +14,6 @@ import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.replication.coordinator.shard.ShardStore;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
-import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.LocalWriteResult;
@@ -30,7 +29,6 @@ import io.gramme.node.store.storage.Storage;
 import io.gramme.node.store.storage.Storage.Reservation;
 import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Creates a write's new version: applies its {@link Mutation} to the coordinator's copy, checks the preconditions,
@@ -46,8 +44,13 @@ final class VersionAssigner {
     private final WriteRequest request;
     private final BucketSettings bucket;
     private final LocalCopy copy;
+    private final RequestCheck check;
+    private final WritePreparation preparation;
 
-    VersionAssigner(ClientWrite write, Route route, LocalCopy copy) {
+    VersionAssigner(RequestCheck check, WritePreparation preparation, Route route, LocalCopy copy) {
+        ClientWrite write = check.write;
+        this.check = check;
+        this.preparation = preparation;
         this.shard = write.shard();
         this.store = write.store();
         this.route = route;
@@ -68,34 +71,47 @@ final class VersionAssigner {
     /** The write was rejected, and no dot was issued. */
     record Refused(RequestFailure failure) implements AssignResult {}
 
-    /** Whether the record contains this write from an earlier attempt. */
-    boolean isAppliedIn(StoredRecord base) {
-        Write write =
-                toWrite(base.record(), CausalContext.EMPTY, shard.ports.clock().wallMillis());
-        return WriteApplier.findDuplicate(base.record(), write) != null;
+    /**
+     * Creates the new version on top of a record. If versions that no reader can see would take the record beyond a
+     * limit, the write supersedes them. It does not always do so, because a wrong clock may hide values for a while.
+     *
+     * @param base this node's latest applied record, merged with the results of the reads before the write
+     */
+    AssignResult assign(StoredRecord base) {
+        long wallMillis = shard.ports.clock().wallMillis();
+        KeyRecord record = base.record();
+        AssignResult result = assign(base, wallMillis);
+        if (result instanceof Refused(RequestFailure failure)
+                && (failure.reason() == Reason.TOO_MANY_SIBLINGS || failure.reason() == Reason.TOO_LARGE_TO_INDEX)
+                && record.liveAt(wallMillis).siblings().size()
+                        < record.siblings().size()) {
+            result = assign(new StoredRecord(base.marker(), record.withoutDeadVersions(wallMillis)), wallMillis);
+        }
+        if (result instanceof Created created) {
+            shard.requests.onReplaced(
+                    request.key(), record, created.write().stored().record(), wallMillis);
+        }
+        return result;
     }
 
-    /**
-     * Creates the new version on top of a record.
-     *
-     * @param base this node's latest applied record, merged with the result of the quorum read if there was one
-     * @param quorumContext the context from that quorum read, or {@code null} if there was none
-     */
-    AssignResult assign(StoredRecord base, @Nullable CausalContext quorumContext) {
-        long wallMillis = shard.ports.clock().wallMillis();
+    private AssignResult assign(StoredRecord base, long wallMillis) {
         KeyRecord local = base.record();
-        CausalContext context = request.context() != null ? request.context() : quorumContext;
         CausalContext requestContext = request.context();
+        CausalContext context = requestContext == null && WriteConditions.needsRead(request)
+                ? preparation.foundContext()
+                : requestContext;
         CausalContext clientContext = requestContext == null ? CausalContext.EMPTY : requestContext;
         Write write = toWrite(local, context == null ? CausalContext.EMPTY : context, wallMillis);
         // Check retries with the client's own context: the retry's quorum read may differ from the first attempt's.
         LocalWriteResult.Duplicate retry = WriteApplier.findDuplicate(local, write.request(), clientContext);
+        retry = retry == null && check.wasApplied() ? WriteApplier.forgottenDuplicate(local, clientContext) : retry;
         if (retry != null) {
             return new AlreadyApplied(retry);
         }
-        RequestFailure expired = WriteConditions.checkDeadline(request, bucket, shard, route);
-        if (expired != null) {
-            return new Refused(expired);
+        RequestFailure late = WriteConditions.checkDeadline(request, bucket, shard, route);
+        late = late != null ? late : check.refusal(local, false, route);
+        if (late != null) {
+            return new Refused(late);
         }
         LiveView view = shard.liveView(local, bucket);
         RequestFailure refusal = WriteConditions.check(request, local, view, route);
@@ -110,9 +126,15 @@ final class VersionAssigner {
             refusal = refused(Reason.QUOTA_EXCEEDED, BucketRefusals.QUOTA_DETAIL, 0);
         }
         if (refusal != null) {
-            boolean forgotten = WriteConditions.mayHaveForgottenId(local, clientContext, wallMillis);
+            boolean forgotten =
+                    check.mayBeForgotten(local) || WriteConditions.mayHaveForgottenId(local, clientContext, wallMillis);
             return new Refused(WriteConditions.allowForCopy(request, refusal, forgotten));
         }
+        return reserveAndIssue(base, write, wallMillis);
+    }
+
+    private AssignResult reserveAndIssue(StoredRecord base, Write write, long wallMillis) {
+        KeyRecord local = base.record();
         if (!shard.mayIssueTimestamps()) {
             return new Refused(refused(
                     Reason.OVERLOADED, "this node's clock is far ahead of its peers' clocks", RETRY_AFTER_MILLIS));
@@ -145,9 +167,8 @@ final class VersionAssigner {
     }
 
     private AssignResult issue(Reservation reservation, StoredRecord base, Write write, long wallMillis) {
-        HybridClock.Stamp stamp =
-                shard.hybridClock.nextTimestamp(wallMillis, WriteApplier.timestampFloor(base.record(), write));
-        LocalWriteResult outcome = store.coordination().write(base, write, stamp.hlc());
+        long hlc = preparation.nextTimestamp(wallMillis, WriteApplier.timestampFloor(base.record(), write));
+        LocalWriteResult outcome = store.coordination().write(base, write, hlc);
         if (outcome instanceof LocalWriteResult.Accepted accepted) {
             for (int i = 0; i < accepted.discarded(); i++) {
                 shard.ports.metrics().concurrentVersionDropped();
@@ -179,8 +200,10 @@ final class VersionAssigner {
                 context,
                 id == null ? null : RequestTag.of(id, content),
                 Shard.siblingsModeOf(bucket, local),
-                request.options().scaleLimit(WriteApplier.MAX_SIBLINGS),
-                shard.settings.maxWrittenBytes(request.options()));
+                request.options().scaleLimit(shard.scaled(WriteApplier.MAX_SIBLINGS)),
+                shard.settings.maxWrittenBytes(request.options()),
+                wallMillis,
+                preparation.guardsOf(check, local, KeyRecord.MAX_RETIRED));
     }
 
     static RequestFailure storageFailure(LocalCopy.Refusal refusal, ShardStore store, Route route) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Evaluates a write's preconditions against a quorum read and again against the coordinator's own copy. One
  * coordinator evaluates them one at a time. If nodes disagree about which owner is available, two coordinators may
- * evaluate them concurrently, which results in siblings.
+ * evaluate them concurrently, which results in siblings, or else needs a {@link FencedWrite}.
  */
 final class WriteConditions {
     static final String CONTEXT_TO_OVERWRITE = "this bucket requires the current context to overwrite a key";
@@ -165,11 +165,12 @@ final class WriteConditions {
         return mayBeCopy && mayHaveForgotten ? refusal.withOutcome(Outcome.UNKNOWN) : refusal;
     }
 
-    /** Whether a plain record may have dropped the id of a recent write that had seen the context. */
+    /** Whether a plain record without marks may have dropped the id of a recent write that had seen the context. */
     static boolean mayHaveForgottenId(KeyRecord record, CausalContext context, long nowMillis) {
         List<RetiredRequest> retired = record.retiredRequests();
         long earliest = Math.max(context.hlc(), HybridClock.of(nowMillis - COPY_WINDOW_MILLIS));
-        return retired.size() == KeyRecord.MAX_RETIRED
+        return record.marks() == null
+                && retired.size() == KeyRecord.MAX_RETIRED_WITHOUT_MARKS
                 && retired.get(retired.size() - 1).hlc() > earliest;
     }
 

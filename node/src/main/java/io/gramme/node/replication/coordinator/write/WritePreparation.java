@@ -1,8 +1,13 @@
 package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.node.base.runtime.Invariants;
+import io.gramme.node.cluster.buckets.BucketSettings;
+import io.gramme.node.cluster.transport.ReplicaMessage.Preparation;
+import io.gramme.node.replication.coordinator.Mutation;
+import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.quorum.ConsistencyLevel;
 import io.gramme.node.replication.coordinator.quorum.QuorumResult;
@@ -11,55 +16,306 @@ import io.gramme.node.replication.coordinator.quorum.Route;
 import io.gramme.node.replication.coordinator.read.QuorumRead;
 import io.gramme.node.replication.coordinator.read.ReadCore;
 import io.gramme.node.replication.coordinator.read.ReadOperation;
+import io.gramme.node.replication.coordinator.read.SloppyCompletion;
 import io.gramme.node.replication.coordinator.shard.Failures;
+import io.gramme.node.replication.coordinator.shard.Shard;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.RecordedRequest;
+import io.gramme.node.store.causality.RequestId;
 import io.gramme.node.store.causality.SiblingsMode;
 import io.gramme.node.store.causality.StoredRecord;
+import io.gramme.node.store.causality.WriteGuards;
+import io.gramme.ring.FeatureLevel;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The reads and checks that precede both a plain write and a commit of patches. Confined to the shard's event loop. */
-record WritePreparation(ClientWrite write, Route route) {
+/**
+ * The reads that precede a plain write or a commit of patches, and the guards that follow from them. Confined to the
+ * shard's event loop.
+ *
+ * <p>Each read can show the need for another, so the coordinator calls {@link #startRead} until none is left. Each kind
+ * of read happens once at most, and most plain writes need none.
+ */
+final class WritePreparation {
     static final String UNCHECKED_COPY_DETAIL = "this node's restored copy of the key has not been checked yet";
 
+    private static final KeyRecord NO_RECORD = KeyRecord.empty(SiblingsMode.KEEP);
+
+    private final Subject subject;
+    private final ClientWrite write;
+    private final Shard shard;
+    private final Route route;
+    private final FullReads fullReads;
+    private final boolean isGuarded;
+    private final @Nullable FencedWrite fence;
+    /** The merged results of all reads, or {@code null} if none has found a record. */
+    private @Nullable KeyRecord found;
+
+    private boolean hasRead;
+    private boolean hasLookedUp;
+    private boolean hasTriedAllOwners;
+    /** Whether another owner's copy was read in place of the unreadable local one. */
+    private boolean recovered;
+    /** The wall-clock time at which a read began to which all owners responded, or 0; see {@link FullReads}. */
+    private long fullReadMillis;
+
     /**
-     * Reads R replicas.
+     * The write to prepare.
      *
-     * @param readAfter the versions that the result must include, if any
-     * @param needsOwner whether an owner must be among them, because the local copy is unreadable
+     * @param write the only write, or the patch whose time limits a commit
+     * @param requests one for each write; a conditional write is always alone
+     * @param level the write's quorum
+     * @param dependsOnState whether the write checks or replaces what the key holds, so that it needs a strict read of R
+     * @param readAfter the versions that the write must see, if any
      */
-    void readQuorum(@Nullable CausalContext readAfter, boolean needsOwner, Consumer<QuorumRead> onRead) {
-        WriteRequest request = write.request();
-        ReadRequest read =
-                new ReadRequest(request.key(), null, null, request.deadline(), false, null, request.requestId());
-        Quorums.Result quorum = Quorums.read(read, write.bucket(), write.shard().settings, route);
-        ConsistencyLevel level = quorum.level();
-        if (level == null) {
-            onRead.accept(
-                    new QuorumRead.Failed(Invariants.checkNotNull(quorum.failure(), "neither level nor failure")));
-            return;
+    record Subject(
+            ClientWrite write,
+            List<RequestCheck> requests,
+            ConsistencyLevel level,
+            boolean isPatch,
+            boolean dependsOnState,
+            @Nullable CausalContext readAfter) {}
+
+    /** The two ways in which a write continues after a read. */
+    record Continuation(Runnable onRead, Consumer<RequestFailure> onFailure) {}
+
+    WritePreparation(Subject subject, Route route, FullReads fullReads) {
+        this.subject = subject;
+        this.write = subject.write;
+        this.shard = write.shard();
+        this.route = route;
+        this.fullReads = fullReads;
+        this.isGuarded = route.ring().level().allows(FeatureLevel.GUARDED_WRITES);
+        this.fence = write.request().needsMajority(write.bucket(), route.ring())
+                ? new FencedWrite(subject.requests.getFirst(), route)
+                : null;
+    }
+
+    /**
+     * Starts the next read, and returns {@code true}, or returns {@code false} if the write can be applied now.
+     *
+     * @param local this node's copy, or {@code null} if it is unreadable
+     * @param base the result of {@link #baseRecord} for it
+     */
+    boolean startRead(@Nullable StoredRecord local, KeyRecord base, Continuation next) {
+        if (local == null && !recovered) {
+            readQuorum(base, true, next);
+        } else if (local != null && !hasRead && !hasTriedAllOwners && needsAllOwners(base)) {
+            readAllOwners(base, next);
+        } else if ((!hasRead && needsRead())
+                || needsLookup(base)
+                || (fence != null && fence.needsBallot(local, base))) {
+            readQuorum(base, false, next);
+        } else if (fence != null && fence.needsRivals(base)) {
+            Route rivals = fence.takeRivals(base);
+            read(rivals, FencedWrite.allOf(rivals), ReadCore.Options.PLAIN, write.remainingMillis())
+                    .start(base, outcome -> continueAfter(outcome, next));
+        } else {
+            return false;
         }
-        ReadCore.Options options = new ReadCore.Options(false, readAfter, true);
-        read(needsOwner ? level.withAnOwner() : level, options, write.remainingMillis(), onRead);
+        return true;
     }
 
-    /** Reads the given number of owners, and no fallback. */
-    void readOwners(int count, long budgetMillis, Consumer<QuorumRead> onRead) {
-        read(new ConsistencyLevel(count, count, false), ReadCore.Options.PLAIN, budgetMillis, onRead);
+    private boolean needsAllOwners(KeyRecord base) {
+        boolean lacksContext = subject.readAfter != null && !base.context().covers(subject.readAfter);
+        return fullReads.isNeededBeforeCommit(route, base, subject.isPatch, lacksContext);
     }
 
-    private void read(
-            ConsistencyLevel level, ReadCore.Options options, long timeoutMillis, Consumer<QuorumRead> onRead) {
-        ReadCore.Options withRemoteRecord = options.including(write.remoteRecord());
-        int clampedMillis = (int) Math.max(1, timeoutMillis);
-        ReadOperation.Query query = new ReadOperation.Query(
-                write.key(),
-                level,
-                withRemoteRecord,
-                clampedMillis,
-                write.request().timeline());
-        new ReadOperation(write.shard(), route, query, onRead).start();
+    /**
+     * A patch and a returned body depend on writes that this node may have missed. The other cases keep a coordinator
+     * that is cut off from storing a version that would do harm when it returns.
+     */
+    private boolean needsRead() {
+        WriteRequest request = write.request();
+        if (subject.dependsOnState || subject.isPatch || request.options().returnBody()) {
+            return true;
+        }
+        return subject.requests.getFirst().isRepeat()
+                || deletesAll(write)
+                || (request.id() != null
+                        && (!route.preferences().selfIsOwner() || shard.responsiveOwners(route) < majority()));
+    }
+
+    private boolean needsLookup(KeyRecord base) {
+        return isGuarded && !hasLookedUp && subject.requests.stream().anyMatch(check -> check.needsLookup(base));
+    }
+
+    private int majority() {
+        return route.preferences().current().size() / 2 + 1;
+    }
+
+    private void readAllOwners(KeyRecord base, Continuation next) {
+        hasTriedAllOwners = true;
+        long wallMillis = shard.ports.clock().wallMillis();
+        int owners = route.preferences().current().size();
+        long budgetMillis = Math.min(write.remainingMillis() / 4, shard.settings.fallbackDelayMillis());
+        read(route, new ConsistencyLevel(owners, owners, false), ReadCore.Options.PLAIN, budgetMillis)
+                .start(base, outcome -> {
+                    if (outcome instanceof QuorumRead.Merged) {
+                        fullReadMillis = wallMillis;
+                    } else {
+                        fullReads.onFailed();
+                    }
+                    next.onRead.run();
+                });
+    }
+
+    /** @param unreadable whether another owner's copy is required, because writing without it would lose versions */
+    private void readQuorum(KeyRecord base, boolean unreadable, Continuation next) {
+        WriteRequest request = write.request();
+        ReadRequest get =
+                new ReadRequest(request.key(), null, null, request.deadline(), false, null, request.requestId());
+        Quorums.Result quorum = Quorums.read(get, write.bucket(), shard.settings, route);
+        ConsistencyLevel level = levelOfRead(Invariants.checkNotNull(quorum.level(), "a default quorum is valid"));
+        ReadCore.Options options =
+                new ReadCore.Options(false, hasRead ? null : subject.readAfter, true).completedBy(completion());
+        read(route, unreadable ? level.withAnOwner() : level, options, write.remainingMillis())
+                .start(base, outcome -> {
+                    recovered |= unreadable && outcome instanceof QuorumRead.Merged;
+                    if (outcome instanceof QuorumRead.Failed failed
+                            && failed.failure().reason() == Reason.STALE
+                            && FullReads.canReadAcrossRegions(route)) {
+                        readAllRegions(failed.failure(), next);
+                    } else {
+                        continueAfter(outcome, next);
+                    }
+                });
+    }
+
+    private @Nullable SloppyCompletion completion() {
+        if (subject.dependsOnState) {
+            return null;
+        }
+        return returnsBody()
+                ? SloppyCompletion.forValues(shard, write.bucket())
+                : new SloppyCompletion(null, shard::isResponsive);
+    }
+
+    private boolean returnsBody() {
+        return write.request().options().returnBody();
+    }
+
+    /** A read that only protects the write needs no more nodes than the write does. */
+    private ConsistencyLevel levelOfRead(ConsistencyLevel defaultRead) {
+        if (fence != null) {
+            return new ConsistencyLevel(defaultRead.count(), defaultRead.ownersNeeded(), false)
+                    .withMajorityOf(route.preferences().current());
+        }
+        int count = Math.min(subject.level.count(), majority());
+        if (!subject.dependsOnState && !returnsBody()) {
+            return new ConsistencyLevel(count, 0, defaultRead.sloppy(), false);
+        }
+        return defaultRead.count() >= count || subject.requests.stream().noneMatch(RequestCheck::isRepeat)
+                ? defaultRead
+                : new ConsistencyLevel(count, defaultRead.ownersNeeded(), defaultRead.sloppy(), false);
+    }
+
+    /** A context that no quorum covers may be from another region, or name actors that were trimmed. */
+    private void readAllRegions(RequestFailure failure, Continuation next) {
+        fullReads.readAcrossRegions(write.store(), route, write.key(), write.remainingMillis(), complete -> {
+            hasRead |= complete;
+            if (complete) {
+                next.onRead.run();
+            } else {
+                next.onFailure.accept(failure);
+            }
+        });
+    }
+
+    private static void continueAfter(QuorumRead outcome, Continuation next) {
+        switch (outcome) {
+            case QuorumRead.Merged _ -> next.onRead.run();
+            case QuorumRead.Failed failed -> next.onFailure.accept(failed.failure());
+        }
+    }
+
+    private Read read(Route readRoute, ConsistencyLevel level, ReadCore.Options options, long budgetMillis) {
+        return new Read(readRoute, level, options.including(write.remoteRecord()), budgetMillis);
+    }
+
+    /** One read, which also announces the write to the owners if they need that. */
+    private final class Read {
+        private final Route readRoute;
+        private final ConsistencyLevel level;
+        private final ReadCore.Options options;
+        private final int budgetMillis;
+
+        Read(Route readRoute, ConsistencyLevel level, ReadCore.Options options, long budgetMillis) {
+            this.readRoute = readRoute;
+            this.level = level;
+            this.options = options;
+            this.budgetMillis = (int) Math.max(1, budgetMillis);
+        }
+
+        void start(KeyRecord base, Consumer<QuorumRead> onEnd) {
+            boolean looksUp = needsLookup(base);
+            List<RequestCheck> asked = looksUp
+                    ? subject.requests.stream().filter(RequestCheck::mayBeCopy).toList()
+                    : List.of();
+            long ballot = fence == null ? 0 : fence.nextBallot(base);
+            Preparation preparation = ballot == 0 && !looksUp
+                    ? null
+                    : new Preparation(
+                            ballot,
+                            asked.stream().map(RequestCheck::fingerprint).toList());
+            // Plain records with the same versions may differ in their retired requests.
+            boolean needsRecords =
+                    !subject.isPatch && subject.requests.getFirst().isRepeat();
+            ReadOperation.Query query = new ReadOperation.Query(
+                    write.key(),
+                    level,
+                    needsRecords ? options.withoutDigests() : options,
+                    budgetMillis,
+                    write.request().timeline());
+            new ReadOperation(shard, readRoute, query, outcome -> {
+                        if (outcome instanceof QuorumRead.Merged read) {
+                            onMerged(read.merged(), looksUp, ballot);
+                        }
+                        onEnd.accept(outcome);
+                    })
+                    .preparing(preparation, states -> {
+                        for (int i = 0; i < states.size(); i++) {
+                            asked.get(i).onState(states.get(i));
+                        }
+                    })
+                    .start();
+        }
+    }
+
+    private void onMerged(@Nullable KeyRecord record, boolean lookedUp, long ballot) {
+        found = found == null ? record : record == null ? found : KeyRecord.merge(found, record);
+        hasRead = true;
+        hasLookedUp |= lookedUp;
+        if (fence != null) {
+            fence.onPromised(ballot);
+        }
+    }
+
+    /** Returns the record to write on: the reads' results merged into the local copy, which is null if unreadable. */
+    StoredRecord baseRecord(@Nullable StoredRecord local) {
+        if (found == null) {
+            return local != null ? local : StoredRecord.unmarked(NO_RECORD);
+        }
+        return local == null
+                        || (local.record().context().isEmpty()
+                                && local.record().siblings().isEmpty())
+                ? StoredRecord.unmarked(found)
+                : local.receive(found, write.store().records().identity());
+    }
+
+    /** The context of everything that the reads have found. */
+    CausalContext foundContext() {
+        return found == null ? CausalContext.EMPTY : found.context();
+    }
+
+    /** Returns the start of the last read of all owners whose result the base contains, or 0. Call it once. */
+    long takeFullReadMillis(KeyRecord base) {
+        if (fullReadMillis == 0 && !recovered && route.ring().regions().isMultiRegion()) {
+            fullReadMillis = fullReads.takeReadStartMillis(write, route, base, subject.isPatch);
+        }
+        return fullReadMillis;
     }
 
     /** Counts and returns the failure if too few replicas are reachable for W; otherwise returns {@code null}. */
@@ -69,26 +325,62 @@ record WritePreparation(ClientWrite write, Route route) {
         if (unreachable == null) {
             return null;
         }
-        write.shard().ports.metrics().quorumMissed(write.request().operation(), Failures.missReasonOf(unreachable));
+        shard.ports.metrics().quorumMissed(write.request().operation(), Failures.missReasonOf(unreachable));
         return Failures.quorumMissed(unreachable, core.replicas(), route);
     }
 
-    /**
-     * Returns the record to write on: a read's result merged into the local copy, which is null if it is unreadable.
-     */
-    StoredRecord baseRecord(@Nullable StoredRecord local, @Nullable KeyRecord read) {
-        if (read == null) {
-            return local != null ? local : StoredRecord.unmarked(KeyRecord.empty(SiblingsMode.KEEP));
-        }
-        return local == null
-                        || (local.record().context().isEmpty()
-                                && local.record().siblings().isEmpty())
-                ? StoredRecord.unmarked(read)
-                : local.receive(read, write.store().records().identity());
+    /** Makes the outcome of a failure unknown if an earlier attempt of the write may be in this node's copy. */
+    RequestFailure failureOf(RequestCheck check, RequestFailure failure, @Nullable StoredRecord local) {
+        boolean mayBeStored = check.wasApplied()
+                || check.findIn(baseRecord(local).record()) != null
+                || (local == null && check.write.request().id() != null);
+        return mayBeStored ? failure.withOutcome(Outcome.UNKNOWN) : failure;
     }
 
-    /** Merges the results of two reads, each of which is {@code null} if it found no record. */
-    static @Nullable KeyRecord merge(@Nullable KeyRecord first, @Nullable KeyRecord second) {
-        return first == null ? second : second == null ? first : KeyRecord.merge(first, second);
+    /** Returns the failure of a conditional write that another coordinator's has overtaken, or else {@code null}. */
+    @Nullable
+    RequestFailure checkFence(KeyRecord base) {
+        return fence == null ? null : fence.refusal(base);
+    }
+
+    /** The ballot under which owners accept the write, or 0 if it needs none. */
+    long ballot() {
+        return fence == null ? 0 : fence.ballot();
+    }
+
+    /** Issues the timestamp of a new version. */
+    long nextTimestamp(long nowMillis, long floor) {
+        return fence == null
+                ? shard.hybridClock.nextTimestamp(nowMillis, floor).hlc()
+                : Math.max(fence.ballot(), floor + 1);
+    }
+
+    /** Returns the guards of a write, or {@code null} if the cluster's feature level has none. */
+    @Nullable
+    WriteGuards guardsOf(RequestCheck check, KeyRecord base, int maxRequests) {
+        if (!isGuarded) {
+            return null;
+        }
+        long endedHlc = RequestId.endedUpToHlc(shard.ports.clock().wallMillis());
+        long forgetUpToHlc = shard.outages.isOngoing() ? 0 : endedHlc;
+        boolean awaitsProof = RecordedRequest.countWithTwin(base, shard.outages.affectedUpToHlc()) > 0;
+        long settleUpToHlc =
+                fullReadMillis != 0 ? RequestId.endedUpToHlc(fullReadMillis) : awaitsProof ? 0 : forgetUpToHlc;
+        return new WriteGuards(
+                !check.write.request().options().preconditions().ifMatch().isEmpty(),
+                deletesAll(check.write),
+                fence != null,
+                check.mayHaveTwin(base, route),
+                new WriteGuards.Retention(shard.scaled(maxRequests), forgetUpToHlc, settleUpToHlc));
+    }
+
+    /** With last writer wins, a conditional delete needs no mark, and must leave none if it loses against its rival. */
+    private boolean deletesAll(ClientWrite candidate) {
+        WriteRequest request = candidate.request();
+        return isGuarded
+                && request.mutation() instanceof Mutation.Delete
+                && (candidate.bucket().siblings() == BucketSettings.Siblings.LWW
+                        ? request.options().preconditions().isEmpty()
+                        : request.context() == null);
     }
 }

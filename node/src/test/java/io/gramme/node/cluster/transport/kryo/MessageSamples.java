@@ -53,6 +53,7 @@ import io.gramme.node.cluster.transport.Refusal.StaleRing;
 import io.gramme.node.cluster.transport.RegisterMessage.RegisterReply;
 import io.gramme.node.cluster.transport.RegisterMessage.RegisterRequest;
 import io.gramme.node.cluster.transport.RelayMessage;
+import io.gramme.node.cluster.transport.ReplicaMessage;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadAbsent;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadMode;
@@ -118,6 +119,9 @@ final class MessageSamples {
             new ReadDigest(new int[] {3}, 0x0123456789abcdefL, 70_000, -2),
             new ReadAbsent(false),
             new ReadUnreadable(true),
+            new ReplicaMessage.PreparedRead(
+                    new ReadAbsent(false),
+                    List.of(ReplicaMessage.RequestState.NEW, ReplicaMessage.RequestState.APPLIED)),
             new Forward(7, bytes("operation")),
             new ForwardReply(bytes("result")),
             new StaleRing(new Epoch(1, 9), bytes("delta")),

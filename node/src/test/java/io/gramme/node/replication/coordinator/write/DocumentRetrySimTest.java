@@ -31,8 +31,7 @@ class DocumentRetrySimTest {
     void anIncrementCountsOnceHoweverLongItsFirstOwnerIsCutOff() {
         DocumentFixture fixture = new DocumentFixture(3, "repair.purgeAfter", "1m");
         Write retried = fixture.increment(1_000).id(0);
-        fixture.isolate(A);
-        assertThat(retried.failsAt(A).outcome()).isEqualTo(Outcome.UNKNOWN);
+        retried.isHiddenAt(A);
         retried.succeedsAt(B);
 
         for (int id = 1; id <= 60; id++) {
@@ -54,8 +53,7 @@ class DocumentRetrySimTest {
             fixture.increment(1).id(id).succeedsAt(B);
         }
         Write retried = fixture.increment(1_000).id(0);
-        fixture.isolate(A);
-        retried.failsAt(A);
+        retried.isHiddenAt(A);
         retried.succeedsAt(B);
         fixture.run(Duration.ofSeconds(91));
         fixture.heal();
@@ -83,10 +81,11 @@ class DocumentRetrySimTest {
             int victim = random.nextInt(3);
             Write write = fixture.increment(1).sequence("sender-" + round, 1);
             if (random.nextBoolean()) {
-                fixture.isolate(victim);
+                write.isHiddenAt(victim);
+            } else {
+                write.send(victim, ignored -> {});
+                fixture.run(Duration.ofNanos(random.nextInt(6_000_000)));
             }
-            write.send(victim, ignored -> {});
-            fixture.run(Duration.ofNanos(random.nextInt(6_000_000)));
             fixture.node(victim).kill();
             fixture.heal();
             write.succeedsAt((victim + 1 + random.nextInt(2)) % 3);
@@ -101,22 +100,6 @@ class DocumentRetrySimTest {
         assertThat(fixture.countEntries(A, PatchReceipt.class))
                 .as("duplicated patches")
                 .isGreaterThan(30);
-    }
-
-    @Test
-    void evictedReceiptsAreCounted() {
-        DocumentFixture fixture = new DocumentFixture(3);
-        List<WriteResult> results = new ArrayList<>();
-        for (int id = 1; id <= 1_030; id++) {
-            fixture.increment(1).id(id).send(A, results::add);
-            int sent = id;
-            if (sent % 103 == 0) {
-                fixture.runUntil("the patches end", () -> results.size() == sent);
-            }
-        }
-
-        assertThat(fixture.awaitConverged()).isEqualTo("1030");
-        assertThat(fixture.metric("gramme_document_receipts_evicted_total")).isEqualTo(6);
     }
 
     @Test

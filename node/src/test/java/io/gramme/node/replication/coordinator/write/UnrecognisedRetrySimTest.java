@@ -48,7 +48,7 @@ class UnrecognisedRetrySimTest {
     }
 
     @Test
-    void aRetryWhoseReceiptWasEvictedHasAnUnknownOutcomeAtEveryNode() {
+    void aRetryWhoseReceiptWasEvictedIsRecognisedAtEveryNode() {
         List<Write> writes = List.of(
                 fixture.delete().id(-1),
                 fixture.put("100").id(-2),
@@ -58,18 +58,32 @@ class UnrecognisedRetrySimTest {
         flood(A, FLOOD_PATCHES);
 
         for (int node : new int[] {A, B, FALLBACK}) {
-            writes.forEach(write -> assertTooLate(write.as(RetryStatus.REPEAT).failsAt(node)));
+            writes.forEach(write -> write.as(RetryStatus.REPEAT).succeedsAt(node));
         }
         fixture.increment(0).id(FLOOD_PATCHES).as(RetryStatus.REPEAT).succeedsAt(FALLBACK);
         assertThat(fixture.awaitConverged()).isEqualTo("111");
 
-        fixture.run(Duration.ofSeconds(90));
         fixture.increment(1).id(-4).as(RetryStatus.REPEAT).succeedsAt(A);
         assertThat(fixture.awaitConverged()).isEqualTo("112");
     }
 
     @Test
-    void aFailedConditionOfAPossibleCopyIsDefiniteUnlessReceiptsAfterItsContextWereEvicted() {
+    void aRetryIsRefusedIfAllOwnersHaveRestartedSinceTheEviction() {
+        Write write = fixture.increment(1).id(0);
+        write.succeedsAt(A);
+        flood(A, FLOOD_PATCHES);
+        List.of(A, B, C).forEach(fixture::restart);
+        fixture.run(Duration.ofSeconds(5));
+
+        assertTooLate(write.as(RetryStatus.REPEAT).failsAt(A));
+
+        fixture.run(Duration.ofSeconds(90));
+        fixture.increment(10).id(-1).as(RetryStatus.REPEAT).succeedsAt(A);
+        assertThat(fixture.awaitConverged()).isEqualTo("11");
+    }
+
+    @Test
+    void aCopyOfAConditionalPatchGetsItsFirstResultAfterManyOthers() {
         fixture.put("1").succeedsAt(A);
         Write applied = conditionalCopy("{'merge':2}", -1);
         applied.succeedsAt(A);
@@ -80,10 +94,10 @@ class UnrecognisedRetrySimTest {
         fixture.increment(1).succeedsAt(A);
 
         for (int node : new int[] {A, B, FALLBACK}) {
-            assertThat(List.of(applied.failsAt(node), overtaken.failsAt(node)))
-                    .allMatch(failure -> failure.reason() == RequestFailure.Reason.PRECONDITION_FAILED)
-                    .extracting(RequestFailure::outcome)
-                    .containsExactly(Outcome.UNKNOWN, Outcome.NONE);
+            applied.succeedsAt(node);
+            RequestFailure failure = overtaken.failsAt(node);
+            assertThat(failure.reason()).isEqualTo(RequestFailure.Reason.PRECONDITION_FAILED);
+            assertThat(failure.outcome()).isEqualTo(Outcome.NONE);
         }
     }
 
@@ -105,7 +119,8 @@ class UnrecognisedRetrySimTest {
         fixture.start(C);
         assertThat(fixture.localRecord(C)).isNull();
 
-        assertTooLate(fixture.increment(1).id(0).as(RetryStatus.REPEAT).failsAt(C));
+        fixture.increment(1).id(0).as(RetryStatus.REPEAT).succeedsAt(C);
+        assertThat(fixture.awaitConverged()).isEqualTo("1");
     }
 
     @Test
@@ -114,11 +129,13 @@ class UnrecognisedRetrySimTest {
         fixture.put("0").w(3).succeedsAt(A);
         fixture.node(C).kill();
         fixture.put("1").id(0).succeedsAt(A);
+        fixture.put("2").succeedsAt(A);
         flood(A, FLOOD_PATCHES);
         fixture.node(FALLBACK).kill();
         fixture.start(C);
 
-        assertTooLate(fixture.put("1").id(0).as(RetryStatus.REPEAT).failsAt(C));
+        fixture.put("1").id(0).as(RetryStatus.REPEAT).succeedsAt(C);
+        assertThat(fixture.awaitConverged()).isEqualTo("2");
     }
 
     @ParameterizedTest
