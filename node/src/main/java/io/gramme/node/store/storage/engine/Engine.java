@@ -315,11 +315,18 @@ public final class Engine {
 
     /**
      * Like {@link #compact}, and also rewrites the segments that are mostly live; after a drop, all that may hold a dead
-     * record. It then packs all segments, if this node packs any, and updates the size metrics.
+     * record. It then packs all segments, if this node packs any, updates the size metrics, and starts to drop the index's stale entries.
      */
     public void compactThoroughly(CompactionListener listener) {
         boolean erases = context.diskPressure().hasDroppedBuckets;
-        compactAndPack(erases ? Compactor.Goal.REMOVE_ALL_DEAD : Compactor.Goal.REWRITE_MOSTLY_LIVE, listener);
+        compactAndPack(
+                erases ? Compactor.Goal.REMOVE_ALL_DEAD : Compactor.Goal.REWRITE_MOSTLY_LIVE, (segments, bytes) -> {
+                    for (int shard = 0; shard < settings.shards(); shard++) {
+                        List<GroupMaintenance> groups = maintenance.get(shard);
+                        ports.shardLoops().get(shard).execute(() -> groups.forEach(GroupMaintenance::dropStaleEntries));
+                    }
+                    listener.onCompacted(segments, bytes);
+                });
     }
 
     private void compactAndPack(Compactor.Goal goal, CompactionListener listener) {

@@ -44,6 +44,9 @@ final class GroupMaintenance {
     private boolean spilled;
 
     private boolean damaged;
+    /** Whether an operator's compaction has asked for a merge of all runs. */
+    private boolean owesFullMerge;
+
     private volatile boolean mergeWasRefused;
     private boolean stopped;
 
@@ -141,6 +144,12 @@ final class GroupMaintenance {
         if (!flushing) {
             mergeIfDue();
         }
+    }
+
+    /** Merges all runs after the flush in progress, if they may hold entries that newer ones have replaced. */
+    void dropStaleEntries() {
+        owesFullMerge = true;
+        startDueWork();
     }
 
     /** Whether the last merge did not start, for lack of space or because of a snapshot. */
@@ -351,8 +360,11 @@ final class GroupMaintenance {
             build = group.index().planMergeOfRemovals(oldestSegment, removalFilter);
         }
         boolean isFull = log.diskSpace().isFull();
-        if (build == null && isFull && group.index().mayHaveStaleEntries()) {
-            build = group.index().planFullMerge(removalFilter);
+        if (build == null && (isFull || (owesFullMerge && !flushing))) {
+            boolean hasStaleEntries = group.index().mayHaveStaleEntries();
+            build = hasStaleEntries ? group.index().planFullMerge(removalFilter) : null;
+            // No merge is planned while another one runs.
+            owesFullMerge &= hasStaleEntries && build == null;
         }
         if (build != null) {
             RunBuild planned = build;
