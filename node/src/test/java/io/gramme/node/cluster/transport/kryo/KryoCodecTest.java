@@ -79,6 +79,29 @@ class KryoCodecTest {
     }
 
     @Test
+    void carriesTheBallotAndRequestsOfAWrite() throws MalformedMessage {
+        ReplicaSetVersion version = ReplicaSetVersion.exactly(new Epoch(1, 2));
+        Key key = Key.of("b", "k");
+        var read = new ReplicaMessage.ReplicaRead(
+                7,
+                version,
+                ReplicaMessage.ReadMode.UNLESS_KNOWN,
+                5,
+                key,
+                new ReplicaMessage.Preparation(9, List.of(-1L, 2L)));
+        var write = new ReplicaMessage.ReplicaWrite(
+                7, version, ReplicaMessage.WriteKind.FOREGROUND, new int[0], 0, true, key, ValueBytes.of("r"), 9);
+        byte[] readBytes = codec.encode(read);
+        byte[] writeBytes = codec.encode(write);
+
+        assertThat(codec.decode(readBytes, 0, readBytes.length)).isEqualTo(read);
+        assertThat(codec.decode(writeBytes, 0, writeBytes.length))
+                .usingRecursiveComparison()
+                .comparingOnlyFields("ballot", "targetMissed")
+                .isEqualTo(write);
+    }
+
+    @Test
     void hasASampleAndAUniqueNumberForEachMessage() {
         Set<Class<?>> sampled = new HashSet<>();
         MessageSamples.ALL.forEach(message -> sampled.add(message.getClass()));

@@ -52,7 +52,7 @@ class RequestIdsSimTest {
         overwrite(fixture, B, writesBefore, first);
         write.as(retry).succeedsAt(B);
         overwrite(fixture, B, 400, first);
-        fixture.run(Duration.ofMinutes(10));
+        fixture.run(Duration.ofMinutes(2));
         overwrite(fixture, B, 20, first);
         fixture.delete().succeedsAt(B);
 
@@ -132,17 +132,17 @@ class RequestIdsSimTest {
 
     @ParameterizedTest
     @EnumSource(names = {"FIRST", "POSSIBLE_COPY"})
-    void aValueThatIsOverwrittenEveryHourTakesLittleMoreSpaceThanANewOne(RetryStatus status) {
-        DocumentFixture fixture = new DocumentFixture(3, Siblings.KEEP, "repair.interval", "30d");
+    void aValueThatIsSeldomOverwrittenTakesLittleMoreSpaceThanANewOne(RetryStatus status) {
+        DocumentFixture fixture = new DocumentFixture(3, Siblings.KEEP);
         String value = "9".repeat(96);
         fixture.put(value).id(0).as(status).succeedsAt(A);
         int newBytes = RecordCodec.encode(requireNonNull(fixture.localRecord(A))).length;
 
-        for (int hour = 1; hour <= 3; hour++) {
-            fixture.run(Duration.ofHours(1));
-            int node = hour % 3;
+        for (int round = 1; round <= 6; round++) {
+            fixture.run(Duration.ofMinutes(2));
+            int node = round % 3;
             fixture.put(value)
-                    .id(hour)
+                    .id(round)
                     .as(status)
                     .context(fixture.read(node).context())
                     .succeedsAt(node);

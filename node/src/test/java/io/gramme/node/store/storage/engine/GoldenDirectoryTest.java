@@ -41,7 +41,8 @@ import org.junit.jupiter.api.Test;
  * a node with strong keys, {@code -Dgolden.documents=FILE} that of a node with documents,
  * {@code -Dgolden.indexes=FILE} that of an engine with secondary indexes,
  * {@code -Dgolden.packed=FILE} that of a node with packed segments,
- * {@code -Dgolden.bookkeeping=FILE} that of a node at feature level 8, and
+ * {@code -Dgolden.bookkeeping=FILE} that of a node at feature level 8,
+ * {@code -Dgolden.marks=FILE} that of a node at feature level 9, and
  * {@code -Dgolden.regions=DIRECTORY} those of two regions.
  */
 class GoldenDirectoryTest {
@@ -55,6 +56,7 @@ class GoldenDirectoryTest {
     private static final String DOCUMENTS = "/golden/node-documents.zip";
     private static final String PACKED = "/golden/node-level-6.zip";
     private static final String LEVEL_8 = "/golden/node-level-8.zip";
+    private static final String LEVEL_9 = "/golden/node-level-9.zip";
     private static final int PACKED_KEYS = 90;
     private static final Map<String, String> SETTINGS = Map.of("repair.purgeAfter", "1m");
     private static final Map<String, String> GOLDEN_ADD = Map.of("Idempotency-Key", "golden", "Gramme-Fence", "7");
@@ -316,6 +318,50 @@ class GoldenDirectoryTest {
         assertThat(node.countedSizes()).isEqualTo(node.scannedSizes());
         assertThat(node.countedSizes().get("b").bookkeepingBytes()).isPositive();
         assertThat(node.countedTermBytes(new byte[] {'b'})).isPositive();
+    }
+
+    /** A whole node: records with each mark that one node can leave, requests that may have a twin, and a basis. */
+    private static SimFiles directoryWithMarks() {
+        SimHttpCluster cluster = SimHttpCluster.start(1, SETTINGS);
+        DocumentNode documents = new DocumentNode(cluster, 0);
+        documents.createMergeBucket();
+        SimHttpCluster.Port data = cluster.data(0);
+        data.request("PUT", "/v1/kv/plain/k", Map.of("Idempotency-Key", "old"), new byte[1]);
+        cluster.run(Duration.ofMinutes(2));
+        for (int i = 0; i < 60; i++) {
+            renew(data, i);
+        }
+        data.send("PUT", "/v1/kv/plain/gone", "x");
+        data.send("DELETE", "/v1/kv/plain/gone?force=true", "");
+        documents.patch("post", "{'inc':{'/views':1}}");
+        documents.patch("post", "{'inc':{'/views':10}}", "Idempotency-Key", "golden", "If-Match", "*");
+        cluster.nodes().kill(0);
+        return cluster.nodes().disk(0);
+    }
+
+    private static void renew(SimHttpCluster.Port data, int round) {
+        Map<String, String> headers = Map.of("Idempotency-Key", "golden" + round, "If-Match", "*");
+        byte[] value = ("v" + round).getBytes(StandardCharsets.UTF_8);
+        assertThat(data.request("PUT", "/v1/kv/plain/k", headers, value).status())
+                .isEqualTo(204);
+    }
+
+    @Test
+    void opensADirectoryWithMarks() throws IOException {
+        String outputPath = System.getProperty("golden.marks");
+        if (outputPath != null) {
+            writeZipEntry(directoryWithMarks(), Path.of(outputPath));
+        }
+        SimHttpCluster cluster = startNodeOn(LEVEL_9);
+        DocumentNode documents = new DocumentNode(cluster, 0);
+        SimHttpCluster.Port data = cluster.data(0);
+
+        renew(data, 58);
+        documents.patch("post", "{'inc':{'/views':10}}", "Idempotency-Key", "golden", "If-Match", "*");
+
+        assertThat(data.get("/v1/kv/plain/k").text()).isEqualTo("v59");
+        assertThat(data.get("/v1/kv/plain/gone").status()).isEqualTo(404);
+        assertThat(documents.read("post")).isEqualTo("{'views':11}");
     }
 
     private static RegionFixture twoRegions() {
