@@ -71,9 +71,9 @@ public record KeyRecord(
 
     /**
      * Joins two replicas' records. The merge is commutative and idempotent, and depends on neither clocks nor settings.
-     * It is associative until a record forgets a request ({@link #MAX_RETIRED}). The order of merges can then decide
-     * which requests are remembered, and whether a retry of a forgotten one stays as an extra sibling; replicas still
-     * converge. It returns one of its arguments if that already equals the result.
+     * It is associative, except where it drops a version for its request id or its {@link Sibling#basisHlc}. The order
+     * of merges can then decide which requests are remembered, and which versions the dropped one has replaced; replicas
+     * still converge. It returns one of its arguments if that already equals the result.
      */
     public static KeyRecord merge(KeyRecord first, KeyRecord second) {
         return RecordMerge.merge(first, second).record();

@@ -138,7 +138,7 @@ final class KvWrites {
         }));
     }
 
-    /** A busy document evicts the receipts of request ids, and would then refuse a hedge as too late. */
+    /** Each hedge leaves a receipt that a document cannot evict, so only senders may hedge, and they do so seldom. */
     private boolean mayBeHedged(WriteRequest request) {
         Ring ring = services.views().current().ring();
         if (ring == null || !ring.level().allows(FeatureLevel.START_TIMES)) {
