@@ -2,10 +2,14 @@ package io.gramme.node.api.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gramme.node.cluster.transport.BucketMessage.SettingsPush;
+import io.gramme.node.cluster.transport.BucketMessage.SettingsReply;
 import io.gramme.ring.FeatureLevel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -92,5 +96,33 @@ class SiblingConsentTest {
 
         assertThat(fast.response().status()).isEqualTo(201);
         assertThat(slow.response().status()).as("%s", slow.response()).isEqualTo(200);
+    }
+
+    @Test
+    void aNodeThatHasMissedTheSettingFetchesItInsteadOfRefusing() {
+        SimHttpCluster cluster = SimHttpCluster.start(3);
+        SimHttpClient first = new SimHttpClient(cluster.data(0));
+        SimHttpClient late = new SimHttpClient(cluster.data(2));
+        AtomicReference<byte[]> outdated = new AtomicReference<>();
+        cluster.nodes().intercept((_, message) -> {
+            if (message instanceof SettingsPush push) {
+                outdated.compareAndSet(null, push.body());
+            }
+            return message;
+        });
+        first.expect(201, "PUT /v1/buckets/other {\"w\":2}");
+        byte[] body = Objects.requireNonNull(outdated.get());
+        cluster.nodes().intercept((_, message) -> switch (message) {
+            case SettingsPush _ -> new SettingsPush(body);
+            case SettingsReply _ -> new SettingsReply(body);
+            default -> message;
+        });
+        first.expect(201, "PUT /v1/buckets/b" + LWW);
+        first.expect(204, "PUT /v1/kv/b/k v");
+        assertThat(late.send("GET /v1/buckets/b").text()).doesNotContain("lww");
+
+        cluster.nodes().intercept((_, message) -> message instanceof SettingsPush ? new SettingsPush(body) : message);
+
+        late.expect(200, "PUT /v1/buckets/b" + LWW);
     }
 }
