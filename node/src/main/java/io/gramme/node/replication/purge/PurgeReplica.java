@@ -132,7 +132,7 @@ final class PurgeReplica {
             return mayPurgeStrong.test(item.key(), present.stored()) ? PurgeItemState.SAME : PurgeItemState.OTHER;
         }
         KeyRecord record = present.stored().record();
-        boolean eligible = item.trim() ? PurgeRules.isTrimmable(record) : PurgeRules.isDead(record, clock.wallMillis());
+        boolean eligible = item.trim() ? isTrimmable(record) : PurgeRules.isDead(record, clock.wallMillis());
         return eligible ? PurgeItemState.SAME : PurgeItemState.OTHER;
     }
 
@@ -163,13 +163,16 @@ final class PurgeReplica {
         if (folded != null) {
             return storeFolded(item.key(), folded, onDurable);
         }
-        Trimmed trimmed =
-                PurgeRules.isTrimmable(stored.record()) ? stored.record().trimmed() : null;
+        Trimmed trimmed = isTrimmable(stored.record()) ? stored.record().trimmed() : null;
         if (trimmed == null) {
             return false;
         }
         StoredRecord trimmedRecord = new StoredRecord(markerAfter(stored.marker(), trimmed), trimmed.record());
         return commitPurge(item, new LedgerEntry(Kind.TRIMMED, trimmed.removed()), trimmedRecord, onDurable);
+    }
+
+    private boolean isTrimmable(KeyRecord record) {
+        return PurgeRules.isTrimmable(record, records.storage().scaled(Header.MAX_UNTRIMMED_ENTRIES));
     }
 
     private boolean storeFolded(Key key, StoredRecord folded, OnDurable onDurable) {

@@ -41,8 +41,8 @@ final class PurgeRules {
     }
 
     /** Whether the version vector exceeds the limit and can be shortened. */
-    static boolean isTrimmable(KeyRecord record) {
-        return record.context().vector().size() > Header.MAX_UNTRIMMED_ENTRIES && record.trimmed() != null;
+    static boolean isTrimmable(KeyRecord record, int maxEntries) {
+        return record.context().vector().size() > maxEntries && record.trimmed() != null;
     }
 
     /**

@@ -122,7 +122,7 @@ final class PurgeScan {
             add(new PurgeItem(key, header.versionHash(), false), header);
         } else if (Folding.fold(record, foldMillis) != null) {
             add(new PurgeItem(key, Folding.digest(record, foldMillis), true), header);
-        } else if (PurgeRules.isTrimmable(record)) {
+        } else if (PurgeRules.isTrimmable(record, records.storage().scaled(Header.MAX_UNTRIMMED_ENTRIES))) {
             add(new PurgeItem(key, header.versionHash(), true), header);
         } else {
             // A document's recent receipts can be dropped once they expire.

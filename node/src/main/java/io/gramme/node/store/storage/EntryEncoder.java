@@ -18,8 +18,10 @@ final class EntryEncoder {
 
     private final ByteSink encoder = new ByteSink(0);
     private final SipHash treeKey;
+    private final Storage storage;
 
-    EntryEncoder(SipHash treeKey) {
+    EntryEncoder(SipHash treeKey, Storage storage) {
+        this.storage = storage;
         this.treeKey = treeKey;
     }
 
@@ -27,7 +29,7 @@ final class EntryEncoder {
     Entry entryOf(StoredRecord stored, boolean withBookkeeping) {
         HeaderValues values = stored.record().headerValues(treeKey);
         int flags = (values.onlyTombstones() ? Header.TOMBSTONE : 0) | (values.lww() ? Header.LWW : 0);
-        if (stored.record().context().vector().size() > Header.MAX_UNTRIMMED_ENTRIES
+        if (stored.record().context().vector().size() > storage.scaled(Header.MAX_UNTRIMMED_ENTRIES)
                 || stored.record().mayNeedFolding()) {
             flags |= Header.LARGE_METADATA;
         }

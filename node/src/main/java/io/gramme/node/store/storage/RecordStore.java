@@ -109,7 +109,7 @@ public final class RecordStore {
         this.identity = identity;
         this.treeKey = treeKey;
         this.ledger = ledger;
-        this.encoder = new EntryEncoder(treeKey);
+        this.encoder = new EntryEncoder(treeKey, storage);
     }
 
     /** Sets the listener for actor markers that an incoming record invalidates. Call it once, before use. */
