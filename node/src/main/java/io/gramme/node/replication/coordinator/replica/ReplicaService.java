@@ -326,7 +326,10 @@ public final class ReplicaService {
         // Replicas nearly always agree, and then the index entry is enough to confirm the coordinator's copy.
         shard.prefetcher().whenCached(read.key(), Part.HEADER, 0, () -> {
             ShardStore store = shard.store();
-            if (store == null || knownEntry(store, read) != null) {
+            // After a start, a lookup of requests needs the record's marks.
+            Preparation preparation = read.preparation();
+            boolean looksUp = preparation != null && !preparation.requests().isEmpty();
+            if (store == null || (!looksUp && knownEntry(store, read) != null)) {
                 serveRead(read, durable, responder);
             } else {
                 shard.prefetcher().whenCached(read.key(), Part.READ, 0, () -> serveRead(read, durable, responder));
