@@ -69,6 +69,12 @@ public final class RequestMemory {
         missedHlc = forgottenHlc < startHlc ? Math.max(missedHlc, forgottenHlc) : missedHlc;
     }
 
+    /** Whether this node's record of a key has dropped the request. */
+    public boolean wasApplied(Key key, long fingerprint) {
+        long hash = hash(key, fingerprint);
+        return generations.stream().anyMatch(generation -> (generation.find(hash) & Generation.APPLIED) != 0);
+    }
+
     /** Notes an attempt of a request, and returns the request's state before it. */
     RequestState announce(Key key, long fingerprint, long nowMillis) {
         Generation current = current(nowMillis);

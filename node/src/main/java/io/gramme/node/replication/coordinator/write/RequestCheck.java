@@ -1,7 +1,6 @@
 package io.gramme.node.replication.coordinator.write;
 
 import io.gramme.node.cluster.transport.ReplicaMessage.RequestState;
-import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
@@ -56,10 +55,8 @@ final class RequestCheck {
         this.shard = write.shard();
         this.fingerprint = fingerprint;
         WriteRequest request = write.request();
-        RetryStatus marked = request.options().retryStatus();
-        // A sender rules out copies that are not marked.
-        boolean hasSender = request.mutation() instanceof Mutation.Patch patch && patch.sequenced();
-        this.status = request.id() == null || (hasSender && !marked.isRepeat()) ? RetryStatus.FIRST : marked;
+        this.status =
+                request.id() == null ? RetryStatus.FIRST : request.options().retryStatus();
     }
 
     long fingerprint() {
@@ -79,6 +76,16 @@ final class RequestCheck {
         return status.isRepeat()
                 || (status == RetryStatus.POSSIBLE_COPY
                         && (isBusy(base) || countWithTwin(base) >= shard.scaled(ANNOUNCE_FROM)));
+    }
+
+    /** A first attempt asks no other owner, but its retry may have overtaken it, which this node then remembers. */
+    void checkOvertaken(KeyRecord base) {
+        if (status == RetryStatus.FIRST
+                && write.request().id() != null
+                && isBusy(base)
+                && shard.requests.wasApplied(write.key(), fingerprint())) {
+            states.add(RequestState.APPLIED);
+        }
     }
 
     void onState(RequestState state) {

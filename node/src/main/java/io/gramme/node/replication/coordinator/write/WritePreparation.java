@@ -113,6 +113,7 @@ final class WritePreparation {
             read(rivals, FencedWrite.allOf(rivals), ReadCore.Options.PLAIN, write.remainingMillis())
                     .start(base, outcome -> continueAfter(outcome, next));
         } else {
+            subject.requests.forEach(check -> check.checkOvertaken(base));
             return false;
         }
         return true;

@@ -17,6 +17,7 @@ import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest.RetryStatus;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.RecordCodec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,10 +64,11 @@ class RequestIdsSimTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"FIRST, REPEAT", "POSSIBLE_COPY, POSSIBLE_COPY"})
-    void aHiddenIncrementCountsOnceOnABusyCounter(RetryStatus first, RetryStatus retry) {
+    @CsvSource({"FIRST, REPEAT, false", "POSSIBLE_COPY, POSSIBLE_COPY, false", "POSSIBLE_COPY, POSSIBLE_COPY, true"})
+    void aHiddenIncrementCountsOnceOnABusyCounter(RetryStatus first, RetryStatus retry, boolean hasSender) {
         DocumentFixture fixture = new DocumentFixture(3);
-        Write write = fixture.increment(1_000_000).id(0);
+        Write increment = fixture.increment(1_000_000);
+        Write write = hasSender ? increment.sequence("sender", 1) : increment.id(0);
         write.as(first).isHiddenAt(A);
         write.as(retry).succeedsAt(B);
         List<WriteResult> results = new ArrayList<>();
@@ -97,6 +99,18 @@ class RequestIdsSimTest {
         fixture.run(Duration.ofSeconds(45));
 
         List.of(A, B, C, FALLBACK).forEach(write::succeedsAt);
+
+        assertThat(fixture.awaitConverged()).isEqualTo("0");
+    }
+
+    @Test
+    void aFirstAttemptThatItsRetryHasOvertakenDoesNotOverwriteLaterPuts() {
+        DocumentFixture fixture = new DocumentFixture(3, Siblings.LWW);
+        Write write = fixture.put("1").id(0);
+        write.as(RetryStatus.REPEAT).succeedsAt(B);
+        overwrite(fixture, B, 2 * KeyRecord.MAX_RETIRED, RetryStatus.FIRST);
+
+        write.as(RetryStatus.FIRST).succeedsAt(A);
 
         assertThat(fixture.awaitConverged()).isEqualTo("0");
     }
