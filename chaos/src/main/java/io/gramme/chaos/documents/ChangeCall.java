@@ -134,9 +134,11 @@ final class ChangeCall {
         int attempt = ++change.attempts;
         int budgetMillis = random.nextInt(8) == 0 ? 30 + random.nextInt(400) : Cluster.BUDGET_MILLIS;
         awaitedAttempt = attempt;
-        RetryStatus mark = !behavior.marksRetries || (unknownOutcomes == 0 && !late)
-                ? RetryStatus.FIRST
-                : late ? RetryStatus.LATE : RetryStatus.REPEAT;
+        change.lastAttemptNanos = clients.nowNanos();
+        RetryStatus mark = late ? RetryStatus.LATE : unknownOutcomes == 0 ? RetryStatus.FIRST : RetryStatus.REPEAT;
+        if (!behavior.marksRetries) {
+            mark = request.id() == null ? RetryStatus.FIRST : RetryStatus.POSSIBLE_COPY;
+        }
         unknownOutcomes++;
         int machine = chooseMachine(attempt);
         WriteRequest sent = attemptRequest(budgetMillis, mark);

@@ -1,5 +1,6 @@
 package io.gramme.chaos.documents;
 
+import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.oracle.Responders;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.WriteResult;
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One patch, put or delete of a document, and what the responses to its attempts have revealed. */
 final class DocumentChange {
+    /** A request's timeout, and a pause that is too short for a node to notice. */
+    private static final long MAX_START_DELAY_NANOS = (Cluster.BUDGET_MILLIS + 200) * 1_000_000L;
+
     final int number;
     final Key key;
     final List<Fact> facts = new ArrayList<>();
@@ -50,6 +54,9 @@ final class DocumentChange {
     @Nullable
     Mutation reserialized;
 
+    /** Whether it deletes the whole document. */
+    boolean deletes;
+
     /** Whether it contains an operation that must be refused. */
     boolean invalid;
 
@@ -69,6 +76,13 @@ final class DocumentChange {
     /** Whether it wrote a plain value, before the bucket became a merge bucket. */
     boolean wrotePlainValue;
 
+    /** Whether its run has at most one everyday fault at a time, so that no exemption for retries applies. */
+    boolean isEveryday;
+
+    /** How its client identifies and marks retries, for messages. */
+    String retries = "no retries";
+
+    long lastAttemptNanos;
     int attempts;
     int refusals;
     int forwards;
@@ -116,7 +130,7 @@ final class DocumentChange {
 
     /** Whether it is outside the guarantee that a retried change is applied once. */
     boolean mayApplyTwice() {
-        return wasDuplicated() && (hasStrayCopy || hadClockSkew || mayLoseReceipt);
+        return !isEveryday && wasDuplicated() && (hasStrayCopy || hadClockSkew || mayLoseReceipt);
     }
 
     /** Whether its only coordinator held an acknowledged copy of another change. */
@@ -152,6 +166,15 @@ final class DocumentChange {
         return ackResponders.stream().mapToLong(Responders::responseNanos).reduce(endedNanos, Math::max);
     }
 
+    /** Whether it has {@code If-Match}, and the other change is a delete without a context that it may have missed. */
+    boolean mayYieldTo(DocumentChange other) {
+        return conditionView != null
+                && conditionView.etag() != null
+                && other.deletes
+                && other.contextView == null
+                && !conditionView.covers(other);
+    }
+
     boolean sets(String path) {
         return facts.stream().anyMatch(fact -> fact.kind == Fact.Kind.FIELD && fact.path.equals(path));
     }
@@ -166,9 +189,19 @@ final class DocumentChange {
         return endedNanos == Long.MAX_VALUE || refusals + acks.size() < attempts || forwards > 1;
     }
 
+    /** No attempt starts after its timeout, and none takes effect after two owners have acknowledged another. */
+    private long appliedByNanos() {
+        return IntStream.range(0, acks.size())
+                .filter(ack -> acks.get(ack).achievedQuorum().owners() >= 2)
+                .mapToLong(ack -> ackResponders.get(ack).responseNanos())
+                .reduce(lastAttemptNanos + MAX_START_DELAY_NANOS, Math::min);
+    }
+
     /** Whether some coordinator may have had the fact when it applied this change. */
     boolean mayHaveSeen(Fact fact) {
-        if (contextView == null) {
+        if (contextView == null && isEveryday) {
+            return fact.change.startNanos <= appliedByNanos();
+        } else if (contextView == null) {
             return mayBeInFlight() || attempts > 1 || fact.change.startNanos <= lastResponseNanos();
         }
         // A context also covers values that a concurrent write hides.
@@ -180,12 +213,13 @@ final class DocumentChange {
     public String toString() {
         return String.format(
                 Locale.ROOT,
-                "change %d (at %.3f s; %d attempts, %d refused, %d forwards, acknowledged as %s)",
+                "change %d (at %.3f s; %d attempts, %d refused, %d forwards, %s, acknowledged as %s)",
                 number,
                 startNanos / 1e9,
                 attempts,
                 refusals,
                 forwards,
+                retries,
                 acks.stream().map(WriteResult.Written::dot).toList());
     }
 }

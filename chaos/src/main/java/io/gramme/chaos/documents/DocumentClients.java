@@ -54,6 +54,7 @@ public final class DocumentClients {
     private final ResponderTracker responderTracker;
 
     private final Observers observers;
+    private final boolean everyday;
     private final ClockSkewMonitor clockSkew;
     private final WriteChecks writeChecks;
     private final Map<Key, DocumentHistory> histories = new LinkedHashMap<>();
@@ -72,9 +73,17 @@ public final class DocumentClients {
     /** @param number the number of its next patch */
     private record Sender(String name, long number) {}
 
-    /** @param fixedOwners whether there is one region, whose owners never change and never lose an acknowledged write */
+    /**
+     * @param fixedOwners whether there is one region, whose owners never change and never lose an acknowledged write
+     * @param everyday whether the run has default guarantees, and at most one everyday fault at a time
+     */
     public DocumentClients(
-            Cluster cluster, ResponderTracker responderTracker, boolean fixedOwners, Observers observers) {
+            Cluster cluster,
+            ResponderTracker responderTracker,
+            boolean fixedOwners,
+            boolean everyday,
+            Observers observers) {
+        this.everyday = everyday;
         this.responderTracker = responderTracker;
         this.cluster = cluster;
 
@@ -172,6 +181,7 @@ public final class DocumentClients {
     /** Starts to build a change. Some machine must be running. */
     PatchBuilder newChange(Key key, @Nullable DocumentView base) {
         DocumentChange change = new DocumentChange(changes.size() + 1, key, base, wallMillis(), nowNanos());
+        change.isEveryday = everyday;
         changes.put(change.requestId(), change);
         clockSkew.track(change);
         return new PatchBuilder(change);
@@ -179,6 +189,7 @@ public final class DocumentClients {
 
     void write(PatchBuilder patch, long expiryMillis, ChangeCall.Behavior behavior, Randomness random) {
         DocumentChange change = patch.change;
+        change.deletes = patch.deletes();
         Sender sender = behavior.retryMode() == ChangeCall.RetryMode.SEQUENCE && !patch.isPutOrDelete()
                 ? acquireSender()
                 : null;
@@ -188,6 +199,7 @@ public final class DocumentClients {
         } else if (behavior.retryMode() != ChangeCall.RetryMode.NEVER) {
             id = new RequestId(random.nextLong(), random.nextLong());
         }
+        change.retries = behavior.retryMode() + (behavior.marksRetries() ? " marked" : " unmarked");
         Integer w = random.nextInt(4) == 0 ? 1 + random.nextInt(3) : null;
         DocumentView base = change.contextView;
         WriteRequest request = new WriteRequest(
@@ -243,6 +255,7 @@ public final class DocumentClients {
     /** Registers a single attempt that the caller sends, and returns the observer of its result. */
     Consumer<WriteResult> registerAttempt(DocumentChange change, WriteRequest request, int machine) {
         change.attempts++;
+        change.lastAttemptNanos = nowNanos();
         history(change.key).begin(change, 0);
         return result -> {
             change.endedNanos = nowNanos();

@@ -155,8 +155,10 @@ final class DocumentHistory {
         boolean hasSeparateCopies =
                 change.reserialized != null && change.attempts > 1 && fact.kind != Fact.Kind.INCREMENT;
         // A remover leaves no reset for a share that has expired, and another owner may have renewed and continued it.
-        boolean mayLackReset =
-                fact.kind == Fact.Kind.INCREMENT && !renewals.isEmpty() && hasPassed(earliestExpiryMillis(fact));
+        boolean mayLackReset = !change.isEveryday
+                && fact.kind == Fact.Kind.INCREMENT
+                && !renewals.isEmpty()
+                && hasPassed(earliestExpiryMillis(fact));
         if (hasSeparateCopies
                 || mayLackReset
                 || change.mayApplyTwice()
@@ -165,7 +167,10 @@ final class DocumentHistory {
         }
         for (DocumentChange remover : fact.removers) {
             // Folding forgets which entries were copies, so an older context removes only the one that it covers.
-            boolean mayMissACopy = remover.mayFollowFold && change.wasDuplicated() && fact.kind != Fact.Kind.INCREMENT;
+            boolean mayMissACopy = !change.isEveryday
+                    && remover.mayFollowFold
+                    && change.wasDuplicated()
+                    && fact.kind != Fact.Kind.INCREMENT;
             if (!mayMissACopy && includesRemoval(view, conditions, fact, remover)) {
                 report(conditions, fact + ", which " + remover + " has removed");
             }
@@ -222,7 +227,7 @@ final class DocumentHistory {
                         .anyMatch(remover -> remover.removes(fact)
                                 && !remover.isRefused()
                                 && !remover.sets(fact.path)
-                                && remover.mayHaveSeen(fact));
+                                && (remover.mayHaveSeen(fact) || fact.change.mayYieldTo(remover)));
         if (!fact.mayBeRemoved) {
             problems.accept(conditions.name + ": " + key + " lacks " + fact + ", which no client has removed");
         } else if (covered && fact.removalContext == null) {

@@ -11,6 +11,7 @@ import io.gramme.node.replication.coordinator.WriteRequest;
 import io.gramme.node.replication.coordinator.WriteRequest.RetryStatus;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.LiveView;
+import io.gramme.node.store.document.PatchReceipts;
 
 /** Checks the response to each attempt of a change, and derives what its coordinator had seen. */
 final class WriteChecks {
@@ -39,10 +40,7 @@ final class WriteChecks {
                     && change.acks.size() == 2
                     && written.context().covers(change.acks.get(0).dot()));
             if (!change.wrotePlainValue && (change.conditionView != null || !change.removals.isEmpty())) {
-                checkPrecedingRead(
-                        change,
-                        responderTracker.ofPrecedingRead(
-                                region, change.key, written.achievedQuorum(), change.startNanos));
+                checkPrecedingRead(change, precedingRead(change, region, written));
             }
             if (change.usesPaths && !change.removals.isEmpty()) {
                 clients.count(CoverageEvent.PATCHED_BY_PATH);
@@ -52,7 +50,8 @@ final class WriteChecks {
             }
             LiveView body = written.view();
             if (body != null) {
-                clients.check(change.key, body, new ViewConditions("the response to " + change, AckPredicate.NONE, 0));
+                AckPredicate read = precedingRead(change, region, written);
+                clients.check(change.key, body, new ViewConditions("the response to " + change, read, 0));
             }
         } else if (result instanceof RequestFailure failure) {
             change.refusals += failure.outcome() == Outcome.NONE ? 1 : 0;
@@ -61,10 +60,16 @@ final class WriteChecks {
         clients.history(change.key).onProgress(change);
     }
 
-    /** A condition, and a removal without a context, apply to the coordinator's record after a read at R. */
-    private void checkPrecedingRead(DocumentChange change, Responders responders) {
+    /** Returns the acknowledgements that the read before a change must have included. */
+    private AckPredicate precedingRead(DocumentChange change, String region, WriteResult.Written written) {
+        Responders responders =
+                responderTracker.ofPrecedingRead(region, change.key, written.achievedQuorum(), change.startNanos);
         boolean readWasApplied = !change.wasDuplicated() || fixedOwners;
-        AckPredicate read = readWasApplied ? clients.mustSee(responders, change.startNanos) : AckPredicate.NONE;
+        return readWasApplied ? clients.mustSee(responders, change.startNanos) : AckPredicate.NONE;
+    }
+
+    /** A condition, and a removal without a context, apply to the coordinator's record after a read at R. */
+    private void checkPrecedingRead(DocumentChange change, AckPredicate read) {
         AckPredicate seen = (other, ack) ->
                 (change.follows(other, ack) && other.endedNanos < change.startNanos) || read.test(other, ack);
         DocumentHistory history = clients.history(change.key);
@@ -78,6 +83,12 @@ final class WriteChecks {
         }
     }
 
+    /** Whether a few patches are enough to reach a bound on the requests that a document keeps. */
+    private boolean hasTinyBounds() {
+        return cluster.simulation().network().keyFaults().scaled(PatchReceipts.MAX_RECEIPTS)
+                < PatchReceipts.MAX_RECEIPTS;
+    }
+
     private void checkRefusal(DocumentChange change, WriteRequest request, RequestFailure failure) {
         boolean justified = switch (failure.reason()) {
             case WRONG_TYPE -> change.invalid;
@@ -86,7 +97,9 @@ final class WriteChecks {
             case TOO_LATE ->
                 failure.outcome() == Outcome.UNKNOWN
                         && (request.options().retryStatus() == RetryStatus.LATE
-                                || change.key.equals(RetryPatterns.FLOODED_KEY));
+                                || change.key.equals(RetryPatterns.FLOODED_KEY)
+                                || change.conditionView != null
+                                || hasTinyBounds());
             case INVALID_PATCH, COUNTER_OVERFLOW, DOCUMENT_TOO_LARGE, TOO_MANY_SIBLINGS -> false;
             default -> true;
         };

@@ -60,7 +60,12 @@ final class DiskCloneScenarios {
         }
         Written originalWrite =
                 fixture.put(original, "original's").context(context).mustSucceed();
-        Written copyWrite = fixture.put(copy, "copy's").context(context).mustSucceed();
+        // The cut is so recent that the copy may forward the write to an owner on the other side first.
+        int budgetMillis = (int) TIMEOUT.toMillis();
+        Written copyWrite = fixture.put(copy, "copy's")
+                .context(context)
+                .budgetMillis(budgetMillis)
+                .mustSucceed();
         fixture.check(
                 !originalWrite.dot().equals(copyWrite.dot()), "dot %s identifies both writes", originalWrite.dot());
         fixture.kill(copy);

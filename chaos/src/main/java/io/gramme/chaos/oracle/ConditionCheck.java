@@ -7,7 +7,7 @@ import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.CausalContext;
 import java.util.List;
 
-/** Checks the writes that depend on a quorum read: those with {@code If-Match}, and forced deletes. */
+/** Checks the writes that depend on a quorum read: those with {@code If-Match} or a returned body, and forced deletes. */
 public final class ConditionCheck {
     private final ReadCheck reads;
 
@@ -25,7 +25,9 @@ public final class ConditionCheck {
                 reads.oracle()
                         .reportProblem(write + " of " + write.key() + " was refused although its ETag is current");
             }
-        } else if (write.isDeleteWithoutContext() || !etags.isEmpty()) {
+        } else if (write.isDeleteWithoutContext()
+                || !etags.isEmpty()
+                || request.options().returnBody()) {
             checkFresh(write, request, (WriteResult.Written) result, region);
         }
     }

@@ -28,6 +28,9 @@ public final class FinalCheck {
             checkHidden(key, history, record, source);
             checkReplaced(key, history, record, source);
             checkLatest(key, history, record, source);
+            if (oracle.conditions().everyday()) {
+                record.siblings().forEach(sibling -> checkAppliedOnce(key, record, sibling, source));
+            }
         }
         checkRetained(key, history, record, source);
     }
@@ -53,10 +56,33 @@ public final class FinalCheck {
         }
     }
 
+    /** Checks that a version is not a second attempt of a write that is present, replaced or superseded. */
+    private void checkAppliedOnce(Key key, KeyRecord record, Sibling sibling, Object source) {
+        KeyHistory history = oracle.history(key);
+        LogicalWrite write = history.knownWriteOf(sibling);
+        if (write == null) {
+            return;
+        }
+        String finding = source + ": " + key + " holds " + KeyHistory.describe(sibling) + " of " + write;
+        if (record.siblings().stream()
+                        .filter(each -> history.knownWriteOf(each) == write)
+                        .count()
+                > 1) {
+            oracle.reportProblem(finding + " beside another attempt");
+        }
+        for (LogicalWrite later : history.writes()) {
+            boolean replaces = history.dotsOf(write).stream().anyMatch(later::contextCovers);
+            if (later != write && mustSurvive(later) && (replaces || (history.isLww() && later.supersedes(write)))) {
+                oracle.reportProblem(finding + ", although " + later + " replaced an attempt of it");
+            }
+        }
+    }
+
     private void checkLatest(Key key, KeyHistory history, KeyRecord record, Object source) {
         ObservedDot latest = history.isLww() ? history.latestCoveredBy(record.context()) : null;
         if (latest != null
                 && !history.mayBePurgedVersion(latest)
+                && !history.mayYieldToDelete(latest.write())
                 && (record.siblings().size() != 1
                         || !record.siblings().get(0).dot().equals(latest.dot()))) {
             oracle.reportProblem(source + ": " + key + " should hold only its latest "

@@ -38,12 +38,14 @@ final class KeyHistory {
     private final Key key;
     private final boolean lww;
     private final boolean purges;
+    private final boolean trims;
     private final boolean checksLwwOrder;
     private final LongSupplier nowNanos;
     private final Consumer<String> problems;
     private final List<LogicalWrite> writes = new ArrayList<>();
     private final Map<ValueBytes, LogicalWrite> byValue = new HashMap<>();
     private final Map<RequestId, LogicalWrite> byId = new HashMap<>();
+    private final Map<Long, LogicalWrite> byFingerprint = new HashMap<>();
     private final TreeMap<Dot, ObservedDot> dots = new TreeMap<>();
     /** All known dots of each write, even if no version was observed with that dot. */
     private final Map<LogicalWrite, Set<Dot>> dotsByWrite = new HashMap<>();
@@ -65,6 +67,7 @@ final class KeyHistory {
         this.lww = rules.lww;
         this.nowNanos = rules.nowNanos;
         this.purges = rules.conditions.purges();
+        this.trims = rules.conditions.trims();
         this.checksLwwOrder = rules.lww && rules.conditions.clocksAgree();
         this.problems = problems;
     }
@@ -90,6 +93,7 @@ final class KeyHistory {
         RequestId id = spec.id();
         if (id != null) {
             byId.put(id, write);
+            byFingerprint.put(RequestTag.of(id, spec.content()).fingerprint(), write);
         }
         return write;
     }
@@ -126,7 +130,7 @@ final class KeyHistory {
     void observe(KeyRecord record, Object source) {
         // A sole owner can store an attempt and replace it before any message has shown its dot.
         for (RetiredRequest retired : record.retiredRequests()) {
-            LogicalWrite write = byId.get(retired.request().id());
+            LogicalWrite write = byFingerprint.get(retired.fingerprint());
             if (write != null) {
                 addDot(write, retired.dot());
             }
@@ -237,7 +241,8 @@ final class KeyHistory {
                 : byValue.get(sibling.content().value());
     }
 
-    private @Nullable LogicalWrite knownWriteOf(Sibling sibling) {
+    @Nullable
+    LogicalWrite knownWriteOf(Sibling sibling) {
         ObservedDot seen = dots.get(sibling.dot());
         return seen == null ? writeOf(sibling) : seen.write();
     }
@@ -268,6 +273,10 @@ final class KeyHistory {
         return true;
     }
 
+    Set<Dot> dotsOf(LogicalWrite write) {
+        return dotsByWrite.getOrDefault(write, Set.of());
+    }
+
     private Collection<Dot> dotsOf(ObservedDot dot) {
         LogicalWrite write = dot.write();
         return write == null ? attemptDotsOf(dot.sibling()) : dotsByWrite.getOrDefault(write, Set.of(dot.dot()));
@@ -287,6 +296,9 @@ final class KeyHistory {
     /** Whether a possibly applied write had a context that covers any dot of this version. */
     boolean mayBeOverwritten(ObservedDot dot) {
         if (replaced.contains(dot.dot())) {
+            return true;
+        }
+        if (mayYieldToDelete(dot.write())) {
             return true;
         }
         Collection<Dot> ownDots = dotsOf(dot);
@@ -312,6 +324,35 @@ final class KeyHistory {
         return false;
     }
 
+    /**
+     * Whether a write has {@code If-Match}, and a delete of the whole key may be later than the newest unconditional
+     * write that it builds on.
+     */
+    boolean mayYieldToDelete(@Nullable LogicalWrite write) {
+        if (write == null || write.matched().isEmpty()) {
+            return false;
+        }
+        long basisHlc = basisHlcOf(write);
+        return writes.stream()
+                .filter(delete -> delete.mayHaveApplied()
+                        && (delete.isDeleteWithoutContext()
+                                || (lww && delete.content().tombstone())))
+                .anyMatch(delete -> delete.isIndeterminate()
+                        || dotsOf(delete).stream()
+                                .map(dots::get)
+                                .anyMatch(dot -> dot == null || dot.sibling().hlc() > basisHlc));
+    }
+
+    private long basisHlcOf(LogicalWrite conditional) {
+        long basisHlc = 0;
+        for (Sibling version : conditional.matched()) {
+            LogicalWrite write = knownWriteOf(version);
+            basisHlc =
+                    Math.max(basisHlc, write == null || write.matched().isEmpty() ? version.hlc() : basisHlcOf(write));
+        }
+        return basisHlc;
+    }
+
     private static boolean hasTtl(@Nullable ObservedDot dot) {
         return dot != null && dot.sibling().content().expiryMillis() != 0;
     }
@@ -323,10 +364,11 @@ final class KeyHistory {
     /** Like {@link #mayBeOverwritten(ObservedDot)}, for a value that need not have been observed. */
     boolean mayBeOverwritten(LogicalWrite value) {
         Set<Dot> ownDots = dotsByWrite.getOrDefault(value, Set.of());
-        return writes.stream()
-                .filter(write -> write != value && write.mayHaveApplied())
-                .anyMatch(write -> (write.isIfAbsent() && isPurgeable(value))
-                        || ownDots.stream().anyMatch(write::mayReplace));
+        return mayYieldToDelete(value)
+                || writes.stream()
+                        .filter(write -> write != value && write.mayHaveApplied())
+                        .anyMatch(write -> (write.isIfAbsent() && isPurgeable(value))
+                                || ownDots.stream().anyMatch(write::mayReplace));
     }
 
     /** Whether a record that reflects the given writes may still hold a version of some kind. */
@@ -346,10 +388,20 @@ final class KeyHistory {
 
     /**
      * Whether a purge may have removed a write from all owners: it is a delete or has a TTL, or it was replaced by a
-     * write that may have been purged. With LWW, a later delete also removes all earlier versions.
+     * write that may have been purged. With LWW, a later delete also removes all earlier versions. A trim may remove the
+     * dot of any write that was replaced.
      */
     boolean mayBePurged(LogicalWrite write) {
-        return purges && mayBePurged(write, new HashSet<>());
+        return (purges && mayBePurged(write, new HashSet<>())) || (trims && mayBeReplaced(write));
+    }
+
+    private boolean mayBeReplaced(LogicalWrite write) {
+        return mayBeOverwritten(write)
+                || (lww && dotsOf(write).stream().map(dots::get).anyMatch(own -> own == null || hasLaterDot(own)));
+    }
+
+    private boolean hasLaterDot(ObservedDot dot) {
+        return dots.values().stream().anyMatch(dot::isBefore);
     }
 
     private boolean mayBePurged(LogicalWrite write, Set<LogicalWrite> visited) {
@@ -436,10 +488,18 @@ final class KeyHistory {
     private boolean mayBeHidden(ObservedDot dot, List<Sibling> visible, long wallMillis) {
         if (mayBePurgedVersion(dot)
                 || (wallMillis != Long.MIN_VALUE && dot.isTombstone())
-                || dot.mayBeExpired(wallMillis)) {
+                || dot.mayBeExpired(wallMillis)
+                || mayBeDroppedAtLimit(dot)) {
             return true;
         }
         return isVisible(dot, visible) || mayBeOverwritten(dot) || hasExpiredAttempt(dot, wallMillis);
+    }
+
+    /** A write that reaches a limit on siblings or bytes drops the versions that no reader can see. */
+    private boolean mayBeDroppedAtLimit(ObservedDot dot) {
+        return !lww
+                && (dot.isTombstone() || (hasTtl(dot) && hasExpired(dot)))
+                && writes.stream().anyMatch(write -> write != dot.write() && write.mayHaveApplied());
     }
 
     boolean hasExpiredAttempt(Sibling version, long wallMillis) {

@@ -185,6 +185,17 @@ public final class LogicalWrite {
         return attempts.isEmpty() ? Long.MAX_VALUE : attempts.get(0).startNanos;
     }
 
+    /**
+     * Whether this write wins over another by its timestamp, because it began after that was acknowledged. Timestamps of
+     * different nodes are ordered only from one millisecond to the next.
+     */
+    boolean supersedes(LogicalWrite earlier) {
+        return !(earlier.content.tombstone() && !matched.isEmpty())
+                && earlier.attempts.stream()
+                        .anyMatch(attempt ->
+                                attempt.state == State.ACKED && attempt.ackedNanos() + 2_000_000 < startNanos());
+    }
+
     /** The time at which all attempts have timed out. */
     long settledNanos() {
         return attempts.stream()
@@ -205,6 +216,11 @@ public final class LogicalWrite {
     /** Makes this a write that may replace only the live versions of a view. */
     public void ifMatch(LiveView view) {
         matched = view.siblings();
+    }
+
+    /** The versions that its {@code If-Match} names. */
+    List<Sibling> matched() {
+        return matched;
     }
 
     /** Records the context of the first observed record with a new dot of this write. */

@@ -35,8 +35,14 @@ public final class Oracle {
      *
      * @param purges whether tombstones and expired versions may be purged
      * @param clocksAgree whether all clocks agree, so that the LWW order can be checked against real time
+     * @param everyday whether the run has default guarantees, and at most one everyday fault at a time
+     * @param trims whether version vectors may lose the actors of replaced versions
      */
-    public record Conditions(boolean purges, boolean clocksAgree) {}
+    public record Conditions(boolean purges, boolean clocksAgree, boolean everyday, boolean trims) {
+        public Conditions(boolean purges, boolean clocksAgree) {
+            this(purges, clocksAgree, false, false);
+        }
+    }
 
     /**
      * @param lwwBuckets buckets in which the last writer wins

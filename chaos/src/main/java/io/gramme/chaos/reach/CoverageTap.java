@@ -3,6 +3,7 @@ package io.gramme.chaos.reach;
 import io.gramme.chaos.cluster.MessageTap;
 import io.gramme.node.base.runtime.Files;
 import io.gramme.node.cluster.transport.Message;
+import io.gramme.node.cluster.transport.PurgeMessage.PurgeApply;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadDigest;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReadRecord;
 import io.gramme.node.cluster.transport.ReplicaMessage.ReplicaWrite;
@@ -22,6 +23,8 @@ import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.causality.StrongBallot;
 import io.gramme.node.store.causality.ValueBytes;
 import io.gramme.ring.Key;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -30,6 +33,8 @@ import java.util.function.BiPredicate;
 
 /** Counts coverage events in the messages between nodes, and passes the messages on. */
 final class CoverageTap implements MessageTap {
+    private static final byte[] PLAIN_BUCKET = "kv".getBytes(StandardCharsets.UTF_8);
+
     private final CoverageCounts coverage;
     private final MessageTap next;
     private final BiPredicate<Key, KeyRecord> storedOnOwner;
@@ -51,6 +56,10 @@ final class CoverageTap implements MessageTap {
             onWrite(write);
         } else if (message instanceof ReadRecord read && read.hintedFor().length > 0) {
             coverage.count(CoverageEvent.HINT_READ);
+        } else if (message instanceof PurgeApply apply) {
+            apply.items().stream()
+                    .filter(item -> item.trim() && Arrays.equals(item.key().bucket(), PLAIN_BUCKET))
+                    .forEach(_ -> coverage.count(CoverageEvent.VECTOR_TRIMMED));
         } else if (message instanceof ReadDigest) {
             coverage.count(CoverageEvent.DIGEST_SENT);
         } else if (message instanceof WriteAck ack && ack.status() == WriteStatus.DISK_FULL) {

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * Overwrites keys in quick succession, so that the SDK hedges some of the puts. Each key has one writer, and must end
  * with one version: the last acknowledged value, or that of a put that failed.
  *
- * <p>A plain key gets no more puts than its record remembers, so every copy of a put must be recognised. An LWW key gets
- * more, and only the start times of the attempts protect it. There, a put is also excused if a retry has left an attempt
- * behind that has no such time, or that failed before it, as the guarantees for retries allow.
+ * <p>In a run with at most one everyday fault at a time, every copy of a put must be recognised. In other runs, a plain
+ * key gets only a few puts, and a put of an LWW key is excused if a retry has left an attempt behind that has no start
+ * time, or that failed before it.
  */
 final class OverwrittenValues implements Application {
-    private static final int PUTS_PER_PLAIN_KEY = 8;
-    private static final int PUTS_PER_LWW_KEY = 16;
+    private static final int FEW_PUTS = 8;
+    private static final int MANY_PUTS = 16;
     private static final int MAX_KEYS = 12;
     /** Timestamps of different nodes are ordered only from one millisecond to the next. */
     private static final long PAUSE_NANOS = 2_000_000;
@@ -35,10 +35,12 @@ final class OverwrittenValues implements Application {
     private final SdkCalls calls;
     private final SimLoop loop;
     private final boolean isLww;
+    private final boolean everyday;
     private final List<Writer> writers = new ArrayList<>();
     private int verifiedKeys;
 
-    OverwrittenValues(SdkCalls calls, SimLoop loop, boolean isLww) {
+    OverwrittenValues(SdkCalls calls, SimLoop loop, boolean isLww, boolean everyday) {
+        this.everyday = everyday;
         this.calls = calls;
         this.loop = loop;
         this.isLww = isLww;
@@ -76,10 +78,10 @@ final class OverwrittenValues implements Application {
                     bucket.put(key, value, context, WriteOptions.defaults().withRequestId(value)),
                     written -> {
                         acknowledged = value;
-                        if (isLww && calls.attempts().mayStartLater(value)) {
+                        if (isLww && !everyday && calls.attempts().mayStartLater(value)) {
                             allowed.add(value);
                         }
-                        if (number + 1 < (isLww ? PUTS_PER_LWW_KEY : PUTS_PER_PLAIN_KEY)) {
+                        if (number + 1 < (isLww || everyday ? MANY_PUTS : FEW_PUTS)) {
                             Context next = isLww ? Context.none() : written.context();
                             calls.trackPause(loop, PAUSE_NANOS, () -> put(number + 1, next));
                         }

@@ -45,8 +45,9 @@ public final class SdkClients {
      * @param strongKeys whether the operators enable strong keys
      * @param counters whether the clocks agree, so that receipts last for as long as the SDK retries
      * @param exactClocks whether they do not drift either, so that timestamps order successive writes
+     * @param everyday whether the run has default guarantees, and at most one everyday fault at a time
      */
-    public record Conditions(boolean strongKeys, boolean counters, boolean exactClocks) {}
+    public record Conditions(boolean strongKeys, boolean counters, boolean exactClocks, boolean everyday) {}
 
     /** A client and its network. */
     record Connected(GrammeClient client, SdkWire wire) {}
@@ -56,9 +57,9 @@ public final class SdkClients {
         this.calls = new SdkCalls(problems, coverage);
         this.conditions = conditions;
         applications.add(new SharedCart(calls));
-        applications.add(new OverwrittenValues(calls, cluster.simulation().loop(), false));
+        applications.add(new OverwrittenValues(calls, cluster.simulation().loop(), false, conditions.everyday));
         if (conditions.exactClocks) {
-            applications.add(new OverwrittenValues(calls, cluster.simulation().loop(), true));
+            applications.add(new OverwrittenValues(calls, cluster.simulation().loop(), true, conditions.everyday));
         }
         if (conditions.counters) {
             applications.add(new ViewCounts(calls));

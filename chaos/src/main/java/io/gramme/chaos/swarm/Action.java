@@ -67,6 +67,8 @@ public enum Action {
     TENANT_FLOOD(false),
     /** Lowers the sizes of pages, batches and queues for the whole run, regardless of its time. */
     TINY_SIZES(false),
+    /** Starts a program that relies on the guarantees for everyday faults. Its machine is the one that the fault hits. */
+    EVERYDAY_PROGRAM(false),
 
     /** A power failure: any unsynced page or directory entry may be lost. */
     POWER_CUT(true),
@@ -263,6 +265,7 @@ public enum Action {
                 && this != COMPACT
                 && this != REPAIR
                 && this != TINY_SIZES
+                && this != EVERYDAY_PROGRAM
                 && this != HTTP_CLIENT
                 && this != START_BACKUP
                 && this != DISTURB_BACKUP

@@ -19,7 +19,9 @@ public enum Bias {
     /** Several consumers follow change feeds, and segments are small. Three seeds in five purge. */
     FEED,
     /** Every seed has several regions, or may add one or change its N. */
-    REGIONS;
+    REGIONS,
+    /** Every seed has default guarantees, and at most one everyday fault at a time. */
+    EVERYDAY;
 
     /** The scenario's name on the command line. */
     public String scenarioName() {
@@ -44,7 +46,7 @@ public enum Bias {
     }
 
     boolean chooseMultiRegion(Randomness random) {
-        return this == REGIONS || random.nextInt(5) < (favoursAWorkload() ? 1 : 2);
+        return this == REGIONS || (this != EVERYDAY && random.nextInt(5) < (favoursAWorkload() ? 1 : 2));
     }
 
     /** The coverage events that may be rare with this bias. */
@@ -54,6 +56,7 @@ public enum Bias {
             case DOCUMENTS -> EnumSet.complementOf(CoverageEvent.ofDocuments());
             case FEED -> EnumSet.complementOf(CoverageEvent.ofFeeds());
             case REGIONS -> EnumSet.complementOf(CoverageEvent.ofRegions());
+            case EVERYDAY -> EnumSet.complementOf(EnumSet.of(CoverageEvent.EVERYDAY_KEY_CHECKED));
             case NONE, STREAMS ->
                 EnumSet.of(
                         CoverageEvent.RESTORE_UNMARKED,

@@ -15,6 +15,7 @@ import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.WriteRequest;
+import io.gramme.node.replication.coordinator.WriteRequest.RetryStatus;
 import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.Content;
@@ -200,20 +201,23 @@ final class ClientOperation {
         return new LogicalWrite.WriteSpec(key, content, context, id, conditional);
     }
 
-    /** Sends the same write to a second node, as if the first response had been lost. */
+    /** Sends the same write to a second node, as if the first response had been lost. Half of the retries are marked. */
     private void writeTwice() {
         RequestId id = newRequestId();
         WriteRequest.Options options = randomOptions();
         LogicalWrite write = oracle.begin(writeSpec(uniqueValue(), client.lastReadContext(key), id, options));
         int retryMachine = random.nextInt(cluster.machines().size());
         boolean concurrently = random.nextInt(2) == 0;
-        send(write, step.machine(), options, result -> {
+        boolean marksRetry = random.nextInt(2) == 0;
+        WriteRequest.Options repeat =
+                options.withRetryStatus(marksRetry ? RetryStatus.REPEAT : RetryStatus.POSSIBLE_COPY);
+        send(write, step.machine(), marksRetry ? options : repeat, result -> {
             if (!concurrently) {
-                retry(write, retryMachine, options);
+                retry(write, retryMachine, repeat);
             }
         });
         if (concurrently) {
-            retry(write, retryMachine, options);
+            retry(write, retryMachine, repeat);
         }
     }
 

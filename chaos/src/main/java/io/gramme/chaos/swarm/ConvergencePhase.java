@@ -30,10 +30,14 @@ final class ConvergencePhase {
     /** Waits for equal copies and checks them. If a node is waiting for the dead machine, the check is deferred. */
     void converge() {
         run.enterPhase("converging");
-        Supplier<List<Key>> otherKeys =
-                () -> Stream.of(run.strong.keys(), run.documents.keys(), run.http.keys(), run.tenants.keys())
-                        .flatMap(List::stream)
-                        .toList();
+        Supplier<List<Key>> otherKeys = () -> Stream.of(
+                        run.strong.keys(),
+                        run.documents.keys(),
+                        run.http.keys(),
+                        run.tenants.keys(),
+                        run.everyday.keys())
+                .flatMap(List::stream)
+                .toList();
         ConvergenceCheck convergence = new ConvergenceCheck(cluster, oracle, otherKeys, run.faults, run.deadMachine());
         run.collectionChecks.awaitNameIndexBuilds(run.faults);
         boolean converged = convergence.awaitConvergence(run.limits::resolveReportedKeys);
@@ -48,6 +52,7 @@ final class ConvergencePhase {
             run.documents.checkConverged(convergence, minDurableCopies);
             FinalCheck check = new FinalCheck(oracle, run.workload.readCheck().responderTracker(), minDurableCopies);
             oracle.keys().forEach(key -> check.check(key, convergence.agreedRecord(key), "after convergence"));
+            run.everyday.checkConverged();
             run.collectionChecks.auditAll();
             compareLists(convergence);
             run.indexes.checkSettled();

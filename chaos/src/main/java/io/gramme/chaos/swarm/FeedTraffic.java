@@ -35,7 +35,7 @@ final class FeedTraffic {
                 plan.purges(),
                 plan.clocksAgree(),
                 !plan.losesData() && !plan.changesRing(),
-                plan.isFaultless(),
+                plan.isFaultless() && !plan.trims(),
                 retention.ledgerKeep().toMillis(),
                 region);
     }

@@ -356,10 +356,10 @@ final class PlanGenerator {
         };
     }
 
-    private static Action endingAction(Action fault) {
+    static Action endingAction(Action fault) {
         return switch (fault) {
             case PAUSE -> Action.RESUME;
-            case PARTITION, ONE_WAY_PARTITION, BRIDGE -> Action.HEAL_PARTITIONS;
+            case PARTITION, ONE_WAY_PARTITION, BRIDGE, ISOLATION -> Action.HEAL_PARTITIONS;
             case ROUGH_LINKS, SLOW_LINKS -> Action.HEALTHY_LINKS;
             case SLOW_DISK -> Action.FAST_DISK;
             case FULL_DISK -> Action.ROOMY_DISK;

@@ -5,6 +5,7 @@ import io.gramme.chaos.cluster.BootstrappedDisks;
 import io.gramme.chaos.cluster.Cluster;
 import io.gramme.chaos.cluster.MessageTap;
 import io.gramme.chaos.documents.DocumentClients;
+import io.gramme.chaos.everyday.EverydayClients;
 import io.gramme.chaos.feed.FeedConsumers;
 import io.gramme.chaos.http.HttpClients;
 import io.gramme.chaos.oracle.DiskLosses;
@@ -42,6 +43,7 @@ final class RunContext {
     final BackupTraffic backup;
     final SdkClients sdk;
     final HttpClients http;
+    final EverydayClients everyday;
     final TenantChecks tenantChecks;
     final TenantTraffic tenants;
     final InFlightCalls inFlightCalls;
@@ -65,7 +67,9 @@ final class RunContext {
         this.loop = simulation.loop();
         tightenLimitsIfPlanned();
         this.oracle = new Oracle(
-                Set.of(Cluster.LWW_BUCKET), new Oracle.Conditions(plan.purges(), plan.clocksAgree()), loop::nowNanos);
+                Set.of(Cluster.LWW_BUCKET),
+                new Oracle.Conditions(plan.purges(), plan.clocksAgree(), plan.isEveryday(), plan.trims()),
+                loop::nowNanos);
         this.cluster = Cluster.bootstrapped(simulation, plan.shape(), bootstrapped, metrics);
         addEmptyMachines(metrics);
         this.faults = new FaultInjector(cluster, plan, coverage);
@@ -84,17 +88,19 @@ final class RunContext {
                 cluster,
                 plan,
                 new StrongClients.Observers(oracle::reportProblem, coverage, workload.open()::put, outputs.history()));
-        this.documents = new DocumentTraffic(
-                cluster,
-                plan,
-                responders,
-                new DocumentClients.Observers(oracle::reportProblem, coverage, workload.open()::put));
+        DocumentClients.Observers observers =
+                new DocumentClients.Observers(oracle::reportProblem, coverage, workload.open()::put);
+        this.documents = new DocumentTraffic(cluster, plan, responders, observers);
+        this.everyday = new EverydayClients(cluster, observers);
         this.feeds = FeedTraffic.consumers(plan, oracle, workload, documents.clients(), strong.clients());
         this.backup = FeedTraffic.backup(plan, oracle, workload, documents.clients(), strong.clients());
         this.sdk = new SdkClients(
                 cluster,
                 new SdkClients.Conditions(
-                        plan.hasStrongKeys(), plan.clocksAgree(), plan.clocksAgree() && !plan.has(Action.CLOCK_DRIFT)),
+                        plan.hasStrongKeys(),
+                        plan.clocksAgree(),
+                        plan.clocksAgree() && !plan.has(Action.CLOCK_DRIFT),
+                        plan.isEveryday()),
                 oracle::reportProblem,
                 coverage);
         this.regionOracles = new RegionOracles(
@@ -120,6 +126,7 @@ final class RunContext {
                 oracle,
                 key -> SdkClients.owns(key)
                         || HttpClients.owns(key)
+                        || EverydayClients.owns(key)
                         || TenantTraffic.owns(key)
                         || IndexedDrop.owns(key));
         MessageTap next = (machine, message) -> {
@@ -132,10 +139,10 @@ final class RunContext {
     }
 
     private void tightenLimitsIfPlanned() {
-        plan.steps().stream().filter(Technique.TINY_SIZES::adds).findFirst().ifPresent(step -> {
-            simulation.network().keyFaults().scaleSizes(new TinySizes(step));
+        simulation.network().keyFaults().scaleSizes(TinySizes.of(plan));
+        if (plan.has(Action.TINY_SIZES)) {
             coverage.report(CoverageDimension.TINY_SIZES);
-        });
+        }
         if (plan.hasTightLimits()) {
             simulation.network().limitRecords(LimitFaults.MAX_RECORD_BYTES);
             simulation.network().limitHeap(LimitFaults.HEAP_BYTES);

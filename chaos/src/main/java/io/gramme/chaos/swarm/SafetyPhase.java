@@ -19,6 +19,7 @@ final class SafetyPhase {
     private final Cluster cluster;
     private final Oracle oracle;
     private final RestartCheck restartCheck;
+    private final boolean runsPrograms;
 
     SafetyPhase(RunContext run) {
         this.run = run;
@@ -26,6 +27,7 @@ final class SafetyPhase {
         this.cluster = run.cluster;
         this.oracle = run.oracle;
         this.restartCheck = new RestartCheck(run);
+        this.runsPrograms = plan.has(Action.EVERYDAY_PROGRAM) && plan.isEveryday();
     }
 
     void startCluster() {
@@ -53,6 +55,9 @@ final class SafetyPhase {
             run.regionOracles.start();
         }
         run.documents.begin();
+        if (runsPrograms) {
+            run.everyday.begin();
+        }
         long startNanos = run.loop.nowNanos();
         int stepsDone = 0;
         boolean usesSdk = plan.usesSdk();
@@ -76,6 +81,7 @@ final class SafetyPhase {
             }
         }
         run.eventFaults.finish(this::execute);
+        run.everyday.awaitPrograms();
     }
 
     private void execute(Step step) {
@@ -86,8 +92,24 @@ final class SafetyPhase {
         }
         onFault(step);
         apply(step);
+        if (runsPrograms) {
+            notifyPrograms(step);
+        }
         if (step.action() == Action.START) {
             restartCheck.afterStart(step, this::apply);
+        }
+    }
+
+    private void notifyPrograms(Step step) {
+        if (step.action() == Action.EVERYDAY_PROGRAM) {
+            run.everyday.startProgram(step.machine(), step.randomness());
+        } else if (step.action().endsFault()) {
+            run.everyday.faults().onFaultEnded();
+        } else if (step.action().isLocalFault()) {
+            run.everyday
+                    .faults()
+                    .onFaultBegan(
+                            step.action() == Action.PARTITION && plan.shape().nodes() > 3);
         }
     }
 
@@ -134,7 +156,7 @@ final class SafetyPhase {
             run.collectionChecks.beforeFault(step);
             run.faults.apply(step);
             run.ringMonitor.afterFault(step.machine());
-        } else if (step.action() != Action.TINY_SIZES) {
+        } else if (step.action() != Action.TINY_SIZES && step.action() != Action.EVERYDAY_PROGRAM) {
             run.workload.apply(step);
         }
     }

@@ -5,6 +5,7 @@ import io.gramme.chaos.cluster.RegionTopology;
 import io.gramme.chaos.cluster.RetentionPeriods;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
+import io.gramme.node.store.storage.Header;
 import io.gramme.ring.FeatureLevel;
 import java.time.Duration;
 import java.util.List;
@@ -78,6 +79,7 @@ public record SwarmPlan(
         plan = PackedLogs.maybeAddTo(Spares.maybeAddTo(LimitSteps.maybeAddTo(IndexSteps.maybeAddTo(plan))));
         plan = TenantSteps.maybeAddTo(HttpSteps.maybeAddTo(plan));
         plan = Maintenance.maybeAddTo(TinySizes.maybeAddTo(EventFaultSteps.maybeAddTo(plan)));
+        plan = EverydaySteps.maybeConvert(plan, bias);
         return plan.allowsConsumers() ? FeedSteps.addIfFaultless(plan) : plan;
     }
 
@@ -159,6 +161,11 @@ public record SwarmPlan(
                 && steps.stream().noneMatch(SwarmPlan::isDisruptive);
     }
 
+    /** Whether the run has default guarantees, and at most one everyday fault at a time. */
+    boolean isEveryday() {
+        return EverydaySteps.isEveryday(this);
+    }
+
     private static boolean isDisruptive(Step step) {
         return step.action().isFault() && step.action() != Action.ENABLE_STRONG;
     }
@@ -183,6 +190,11 @@ public record SwarmPlan(
     boolean purges() {
         RetentionPeriods retention = shape.retention();
         return retention != null && retention.purges();
+    }
+
+    /** Whether a few actors make a version vector long enough to be trimmed. */
+    boolean trims() {
+        return TinySizes.of(this).applyAsInt(Header.MAX_UNTRIMMED_ENTRIES) < Header.MAX_UNTRIMMED_ENTRIES;
     }
 
     /** Whether entries of the purge ledger expire within the run. */

@@ -2,6 +2,7 @@ package io.gramme.chaos.swarm;
 
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
+import io.gramme.node.store.storage.Header;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,8 +17,21 @@ final class TinySizes implements IntUnaryOperator {
     private final Step step;
     private final Map<Integer, Integer> chosen = new HashMap<>();
 
-    TinySizes(Step step) {
+    /** @param purges whether the run has purges; only then do the oracles allow for contexts that shrink */
+    private TinySizes(Step step, boolean purges) {
+        if (!purges) {
+            chosen.put(Header.MAX_UNTRIMMED_ENTRIES, Header.MAX_UNTRIMMED_ENTRIES);
+        }
         this.step = step;
+    }
+
+    /** Returns the function that gives the sizes of a plan. */
+    static IntUnaryOperator of(SwarmPlan plan) {
+        return plan.steps().stream()
+                .filter(Technique.TINY_SIZES::adds)
+                .findFirst()
+                .<IntUnaryOperator>map(step -> new TinySizes(step, plan.purges()))
+                .orElse(IntUnaryOperator.identity());
     }
 
     /** Half of the seeds have tiny sizes. */
