@@ -82,6 +82,9 @@ final class DocumentChange {
     /** How its client identifies and marks retries, for messages. */
     String retries = "no retries";
 
+    /** Whether a retry may have been acknowledged with the dot of another change, because its receipt was evicted. */
+    boolean mayHaveOtherDot;
+
     long lastAttemptNanos;
     int attempts;
     int refusals;
@@ -143,12 +146,16 @@ final class DocumentChange {
         return number != other.number
                 && !wasDuplicated()
                 && !acks.isEmpty()
-                && acks.get(0).context().covers(other.acks.get(ack).dot());
+                && other.isCoveredBy(acks.get(0).context(), other.acks.get(ack));
     }
 
     /** Whether a context covers one of its acknowledged copies. */
     boolean isCoveredBy(CausalContext context) {
-        return acks.stream().anyMatch(ack -> context.covers(ack.dot()));
+        return acks.stream().anyMatch(ack -> isCoveredBy(context, ack));
+    }
+
+    boolean isCoveredBy(CausalContext context, WriteResult.Written ack) {
+        return mayHaveOtherDot ? context.covers(ack.context()) : context.covers(ack.dot());
     }
 
     /** Whether it began after another change had ended, and its coordinator held the only copy of that. */

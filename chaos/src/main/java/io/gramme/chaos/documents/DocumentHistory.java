@@ -193,7 +193,7 @@ final class DocumentHistory {
                     copy -> remover.contextView != null
                             || fact.seenBy.contains(copy)
                             || fact.change.isCoveredBy(written.context()));
-            if (removes && (view.context().covers(written.dot()) || conditions.mustInclude.test(remover, ack))) {
+            if (removes && (remover.isCoveredBy(view.context(), written) || conditions.mustInclude.test(remover, ack))) {
                 return true;
             }
         }

@@ -32,6 +32,8 @@ final class WriteChecks {
         if (result instanceof WriteResult.Written written) {
             String region = cluster.shape().topology().regionOf(machine);
             change.acks.add(written);
+            change.mayHaveOtherDot |=
+                    change.wasDuplicated() && (hasTinyBounds() || change.key.equals(RetryPatterns.FLOODED_KEY));
             change.ackResponders.add(responderTracker.of(
                     region, ResponderTracker.RequestedQuorum.of(request), written.achievedQuorum()));
             // A marked retry at a coordinator that had the first attempt finds its receipt or the eviction mark.

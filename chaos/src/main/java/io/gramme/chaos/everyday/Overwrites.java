@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * time, so the key ends as the last acknowledged write left it, or the one after that if its outcome is unknown.
  */
 final class Overwrites {
-    /** More than the request ids that a record keeps by count. */
+    /** More than the request ids that a record keeps by count in a run with tiny sizes. */
     private static final int MANY_PUTS = 12;
 
     private final Client client;

@@ -273,6 +273,11 @@ final class KeyHistory {
         return true;
     }
 
+    boolean isDotOfAnotherWrite(Dot dot, LogicalWrite write) {
+        return !dotsOf(write).contains(dot)
+                && writes.stream().anyMatch(other -> dotsOf(other).contains(dot));
+    }
+
     Set<Dot> dotsOf(LogicalWrite write) {
         return dotsByWrite.getOrDefault(write, Set.of());
     }

@@ -118,6 +118,19 @@ public final class Oracle {
     }
 
     /**
+     * Returns whether a response acknowledges a retry whose first attempt the record has forgotten, and then counts the
+     * attempt as possibly applied. Such a response names the dot of a later write, so it shows nothing about this one.
+     */
+    public boolean onForgottenDuplicate(LogicalWrite write, LogicalWrite.Attempt attempt, WriteResult result) {
+        boolean isForgotten = result instanceof WriteResult.Written written
+                && history(write.key()).isDotOfAnotherWrite(written.dot(), write);
+        if (isForgotten) {
+            attempt.fail(LogicalWrite.State.MAYBE_APPLIED);
+        }
+        return isForgotten;
+    }
+
+    /**
      * Records and checks the response to an attempt.
      *
      * @param respondersOf gives the responders of an acknowledgement

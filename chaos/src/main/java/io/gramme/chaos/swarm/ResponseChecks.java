@@ -67,6 +67,11 @@ final class ResponseChecks {
         long startNanos = nowNanos();
         settings.onSent(write);
         return result -> {
+            if (oracle.onForgottenDuplicate(write, attempt, result)) {
+                counts.writesAcked++;
+                reads.onContextReturned(write.key(), ((WriteResult.Written) result).context());
+                return;
+            }
             oracle.onResponse(
                     write,
                     attempt,
