@@ -37,7 +37,7 @@ final class RequestCheck {
     static final int ANNOUNCE_FROM = 16;
     /** Up to this many, a record also keeps those whose twin is improbable. */
     static final int MAX_DOUBTFUL = 256;
-    /** Beyond this many, a repeat is refused during an outage. */
+    /** Beyond this many, a repeat is refused. */
     static final int MAX_WITH_TWIN = 1_024;
 
     private static final int OVERFLOW_RETRY_MILLIS = 1_000;
@@ -129,8 +129,8 @@ final class RequestCheck {
         } else if (states.contains(RequestState.UNKNOWN_AFTER_OVERFLOW) && mayBeForgotten(base)) {
             String detail = "the owners of this busy key have no room for more request ids; retry later";
             return Failures.refused(Reason.OVERLOADED, detail, OVERFLOW_RETRY_MILLIS, route);
-        } else if (hasOtherAttempt() && isOutage(route) && countWithTwin(base) >= shard.scaled(MAX_WITH_TWIN)) {
-            return tooLate("it has had too many retries while a node is away", route);
+        } else if (hasOtherAttempt() && countWithTwin(base) >= shard.scaled(MAX_WITH_TWIN)) {
+            return tooLate("it has had too many retries that not all nodes may have seen", route);
         }
         return null;
     }
@@ -141,10 +141,11 @@ final class RequestCheck {
         if (status == RetryStatus.FIRST || Shard.siblingsModeOf(write.bucket(), base) == SiblingsMode.LWW) {
             return false;
         }
-        boolean hasRoom = countWithTwin(base) < shard.scaled(MAX_DOUBTFUL);
+        // A retry is often the first sign of an outage, so it is kept even if this node knows of none.
         if (hasOtherAttempt()) {
-            return hasRoom || isOutage(route);
+            return true;
         }
+        boolean hasRoom = countWithTwin(base) < shard.scaled(MAX_DOUBTFUL);
         // An attempt from the first moments of an outage may not have been announced.
         return states.isEmpty() ? hasRoom || !needsLookup(base) : hasRoom && isOutage(route);
     }

@@ -19,6 +19,7 @@ import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.CausalContext;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.RecordCodec;
+import io.gramme.node.store.causality.RecordedRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,6 +126,16 @@ class RequestIdsSimTest {
         assertThat(fixture.put("1").id(1).failsAt(A).outcome()).isEqualTo(Outcome.NONE);
 
         assertThat(fixture.localRecord(A)).isNull();
+    }
+
+    @Test
+    void aBusyRecordKeepsARetryAlthoughNoOutageIsKnownYet() {
+        DocumentFixture fixture = new DocumentFixture(3, Siblings.KEEP);
+
+        overwrite(fixture, B, RequestCheck.MAX_DOUBTFUL + 1, RetryStatus.REPEAT);
+
+        assertThat(RecordedRequest.countWithTwin(requireNonNull(fixture.localRecord(B)), Long.MAX_VALUE))
+                .isEqualTo(RequestCheck.MAX_DOUBTFUL + 1);
     }
 
     @Test
