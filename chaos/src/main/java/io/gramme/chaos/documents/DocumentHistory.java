@@ -193,7 +193,8 @@ final class DocumentHistory {
                     copy -> remover.contextView != null
                             || fact.seenBy.contains(copy)
                             || fact.change.isCoveredBy(written.context()));
-            if (removes && (remover.isCoveredBy(view.context(), written) || conditions.mustInclude.test(remover, ack))) {
+            if (removes
+                    && (remover.isCoveredBy(view.context(), written) || conditions.mustInclude.test(remover, ack))) {
                 return true;
             }
         }
