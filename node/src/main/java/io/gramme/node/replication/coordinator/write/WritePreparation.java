@@ -3,6 +3,7 @@ package io.gramme.node.replication.coordinator.write;
 import io.gramme.node.base.runtime.Invariants;
 import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.transport.ReplicaMessage.Preparation;
+import io.gramme.node.cluster.transport.ReplicaMessage.RequestState;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.ReadRequest;
@@ -110,8 +111,10 @@ final class WritePreparation {
             readQuorum(base, false, next);
         } else if (fence != null && fence.needsRivals(base)) {
             Route rivals = fence.takeRivals(base);
-            read(rivals, FencedWrite.allOf(rivals), ReadCore.Options.PLAIN, write.remainingMillis())
-                    .start(base, outcome -> continueAfter(outcome, next));
+            read(
+                    new Read(rivals, FencedWrite.allOf(rivals), ReadCore.Options.PLAIN, write.remainingMillis()),
+                    base,
+                    outcome -> continueAfter(outcome, next));
         } else {
             subject.requests.forEach(check -> check.checkOvertaken(base));
             return false;
@@ -152,15 +155,15 @@ final class WritePreparation {
         long wallMillis = shard.ports.clock().wallMillis();
         int owners = route.preferences().current().size();
         long budgetMillis = Math.min(write.remainingMillis() / 4, shard.settings.fallbackDelayMillis());
-        read(route, new ConsistencyLevel(owners, owners, false), ReadCore.Options.PLAIN, budgetMillis)
-                .start(base, outcome -> {
-                    if (outcome instanceof QuorumRead.Merged) {
-                        fullReadMillis = wallMillis;
-                    } else {
-                        fullReads.onFailed();
-                    }
-                    next.onRead.run();
-                });
+        ConsistencyLevel all = new ConsistencyLevel(owners, owners, false);
+        read(new Read(route, all, ReadCore.Options.PLAIN, budgetMillis), base, outcome -> {
+            if (outcome instanceof QuorumRead.Merged) {
+                fullReadMillis = wallMillis;
+            } else {
+                fullReads.onFailed();
+            }
+            next.onRead.run();
+        });
     }
 
     /** @param unreadable whether another owner's copy is required, because writing without it would lose versions */
@@ -172,17 +175,17 @@ final class WritePreparation {
         ConsistencyLevel level = levelOfRead(Invariants.checkNotNull(quorum.level(), "a default quorum is valid"));
         ReadCore.Options options =
                 new ReadCore.Options(false, hasRead ? null : subject.readAfter, true).completedBy(completion());
-        read(route, unreadable ? level.withAnOwner() : level, options, write.remainingMillis())
-                .start(base, outcome -> {
-                    recovered |= unreadable && outcome instanceof QuorumRead.Merged;
-                    if (outcome instanceof QuorumRead.Failed failed
-                            && failed.failure().reason() == Reason.STALE
-                            && FullReads.canReadAcrossRegions(route)) {
-                        readAllRegions(failed.failure(), next);
-                    } else {
-                        continueAfter(outcome, next);
-                    }
-                });
+        Read read = new Read(route, unreadable ? level.withAnOwner() : level, options, write.remainingMillis());
+        read(read, base, outcome -> {
+            recovered |= unreadable && outcome instanceof QuorumRead.Merged;
+            if (outcome instanceof QuorumRead.Failed failed
+                    && failed.failure().reason() == Reason.STALE
+                    && FullReads.canReadAcrossRegions(route)) {
+                readAllRegions(failed.failure(), next);
+            } else {
+                continueAfter(outcome, next);
+            }
+        });
     }
 
     private @Nullable SloppyCompletion completion() {
@@ -232,57 +235,41 @@ final class WritePreparation {
         }
     }
 
-    private Read read(Route readRoute, ConsistencyLevel level, ReadCore.Options options, long budgetMillis) {
-        return new Read(readRoute, level, options.including(write.remoteRecord()), budgetMillis);
-    }
+    private record Read(Route route, ConsistencyLevel level, ReadCore.Options options, long budgetMillis) {}
 
-    /** One read, which also announces the write to the owners if they need that. */
-    private final class Read {
-        private final Route readRoute;
-        private final ConsistencyLevel level;
-        private final ReadCore.Options options;
-        private final int budgetMillis;
-
-        Read(Route readRoute, ConsistencyLevel level, ReadCore.Options options, long budgetMillis) {
-            this.readRoute = readRoute;
-            this.level = level;
-            this.options = options;
-            this.budgetMillis = (int) Math.max(1, budgetMillis);
-        }
-
-        void start(KeyRecord base, Consumer<QuorumRead> onEnd) {
-            boolean looksUp = needsLookup(base);
-            List<RequestCheck> asked = looksUp
-                    ? subject.requests.stream().filter(RequestCheck::mayBeCopy).toList()
-                    : List.of();
-            long ballot = fence == null ? 0 : fence.nextBallot(base);
-            Preparation preparation = ballot == 0 && !looksUp
-                    ? null
-                    : new Preparation(
-                            ballot,
-                            asked.stream().map(RequestCheck::fingerprint).toList());
-            // Plain records with the same versions may differ in their retired requests.
-            boolean needsRecords =
-                    !subject.isPatch && subject.requests.getFirst().isRepeat();
-            ReadOperation.Query query = new ReadOperation.Query(
-                    write.key(),
-                    level,
-                    needsRecords ? options.withoutDigests() : options,
-                    budgetMillis,
-                    write.request().timeline());
-            new ReadOperation(shard, readRoute, query, outcome -> {
-                        if (outcome instanceof QuorumRead.Merged read) {
-                            onMerged(read.merged(), looksUp, ballot);
-                        }
-                        onEnd.accept(outcome);
-                    })
-                    .preparing(preparation, states -> {
-                        for (int i = 0; i < states.size(); i++) {
-                            asked.get(i).onState(states.get(i));
-                        }
-                    })
-                    .start();
-        }
+    /** Starts a read, which also announces the write to the owners if they need that. */
+    private void read(Read read, KeyRecord base, Consumer<QuorumRead> onEnd) {
+        List<RequestCheck> asked = needsLookup(base)
+                ? subject.requests.stream().filter(RequestCheck::mayBeCopy).toList()
+                : List.of();
+        long ballot = fence == null ? 0 : fence.nextBallot(base);
+        Preparation preparation = ballot == 0 && asked.isEmpty()
+                ? null
+                : new Preparation(
+                        ballot, asked.stream().map(RequestCheck::fingerprint).toList());
+        ReadCore.Options options = read.options.including(write.remoteRecord());
+        // Plain records with the same versions may differ in their retired requests.
+        boolean needsRecords = !subject.isPatch && subject.requests.getFirst().isRepeat();
+        ReadOperation.Query query = new ReadOperation.Query(
+                write.key(),
+                read.level,
+                needsRecords ? options.withoutDigests() : options,
+                (int) Math.max(1, read.budgetMillis),
+                write.request().timeline());
+        Consumer<QuorumRead> onRead = outcome -> {
+            if (outcome instanceof QuorumRead.Merged result) {
+                onMerged(result.merged(), !asked.isEmpty(), ballot);
+            }
+            onEnd.accept(outcome);
+        };
+        Consumer<List<RequestState>> onStates = states -> {
+            for (int i = 0; i < states.size(); i++) {
+                asked.get(i).onState(states.get(i));
+            }
+        };
+        new ReadOperation(shard, read.route, query, onRead)
+                .preparing(preparation, onStates)
+                .start();
     }
 
     private void onMerged(@Nullable KeyRecord record, boolean lookedUp, long ballot) {
