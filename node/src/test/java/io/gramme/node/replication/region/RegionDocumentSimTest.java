@@ -78,18 +78,18 @@ class RegionDocumentSimTest {
     void bothSidesOfACutAcceptMorePatchesThanThereAreReceiptsAndTheCounterIsExact() {
         bootstrap("eu:1,us:1", "replication.n", "1");
         fixture.cut("us");
-        for (int quarterHour = 0; quarterHour < 12; quarterHour++) {
+        for (int quarterHour = 0; quarterHour < 14; quarterHour++) {
             incrementTimes(0, 100);
             incrementTimes(1, 100);
             fixture.run(Duration.ofMinutes(15));
         }
-        // One more marks the eviction.
-        assertThat(List.of(receiptCount(0), receiptCount(1))).containsOnly(PatchReceipts.MAX_RECEIPTS + 1L);
+        // The first 256 may have a twin on the other side.
+        assertThat(List.of(receiptCount(0), receiptCount(1))).containsOnly(PatchReceipts.MAX_RECEIPTS + 256L);
 
         fixture.heal();
 
         purgeFixture.runUntil("the document is folded", () -> receiptCount(0) == 1 && receiptCount(1) == 1);
-        assertConvergesTo(2_400, 0, 1);
+        assertConvergesTo(2_800, 0, 1);
     }
 
     @Test

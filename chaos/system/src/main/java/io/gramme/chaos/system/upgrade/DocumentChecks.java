@@ -45,7 +45,7 @@ record DocumentChecks(RealCluster cluster, Violations violations) {
     /** Expects refusals while one node runs the older release, which knows neither the method nor the setting. */
     void expectRefusalsOnBothReleases(RealNode olderNode) {
         expect(olderNode, patch("post", INCREMENT), 405, "");
-        expect(olderNode, enableMerge(), 400, "");
+        expect(olderNode, enableMerge(""), 400, "");
         cluster.nodes().stream().filter(node -> node != olderNode).forEach(this::expectRefusals);
     }
 
@@ -62,7 +62,7 @@ record DocumentChecks(RealCluster cluster, Violations violations) {
 
     private void expectRefusals(RealNode node) {
         for (RawRequest request : List.of(
-                enableMerge(),
+                enableMerge(""),
                 patch("post", INCREMENT),
                 patch("early", INCREMENT),
                 request("PATCH", KEYS_PATH + "early" + TIMEOUT_QUERY, "application/merge-patch+json", "{'title':'Hi'}"),
@@ -75,7 +75,7 @@ record DocumentChecks(RealCluster cluster, Violations violations) {
 
     /** Makes the bucket a merge bucket, and patches the older release's values through every node. */
     void expectPatches(Client olderSdk) {
-        expect(cluster.node(1), enableMerge(), 201, "merge");
+        expect(cluster.node(1), enableMerge("?discardSiblings=true"), 201, "merge");
         for (RealNode node : cluster.nodes()) {
             Await.until(node.name() + " does not have the setting", WAIT_TIMEOUT, () -> {
                 String settings = text(cluster.exchange(node, RawRequest.of("GET", SETTINGS_PATH, Map.of())));
@@ -132,8 +132,8 @@ record DocumentChecks(RealCluster cluster, Violations violations) {
         violations.expect(node, request, status, bodyPart.replace('\'', '"'));
     }
 
-    private static RawRequest enableMerge() {
-        return request("PUT", SETTINGS_PATH, JSON, "{'siblings':'merge'}");
+    private static RawRequest enableMerge(String query) {
+        return request("PUT", SETTINGS_PATH + query, JSON, "{'siblings':'merge'}");
     }
 
     private static RawRequest get(String key) {
