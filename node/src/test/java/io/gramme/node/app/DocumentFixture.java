@@ -194,6 +194,11 @@ public final class DocumentFixture {
             return this;
         }
 
+        public Write rejectingSiblings() {
+            conditions = new Preconditions(List.of(), false, true);
+            return this;
+        }
+
         public Write returningBody() {
             returnsBody = true;
             return this;

@@ -12,7 +12,8 @@ public sealed interface WriteResult permits WriteResult.Written, RequestFailure 
      *
      * @param dot identifies the write
      * @param context the client's context plus the new dot; with {@code returnBody}, the merged record's context
-     * @param etag the ETag of the coordinator's current record
+     * @param etag the ETag of the coordinator's current record; for a retry that other writes have followed, one that
+     *     does not match that record
      * @param view the merged record, only with {@code returnBody}
      * @param rewrittenBytes for a change of a document, its part of the record that was stored; otherwise 0
      */

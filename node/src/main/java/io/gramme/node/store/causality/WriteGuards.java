@@ -1,10 +1,12 @@
 package io.gramme.node.store.causality;
 
+import java.util.List;
+
 /**
  * What a write leaves in its record so that its condition and its request id hold in later merges. Plain keys and
  * documents share these rules.
  *
- * @param needsValue whether its condition holds only while the key has a value
+ * @param needsValue whether a delete of the key can make its condition false
  * @param deletesAll whether it is a delete that overrides concurrent writes with such a condition
  * @param isFenced whether it is a conditional write that needs a majority
  * @param mayHaveTwin whether another attempt of it may have been applied on a node that this one cannot see
@@ -22,12 +24,13 @@ public record WriteGuards(
 
     /** Returns the {@link Sibling#basisHlc} of the values that the write adds to a record. */
     public long basisIn(KeyRecord base, long nowMillis) {
-        if (!needsValue) {
+        List<Sibling> values = needsValue ? base.liveAt(nowMillis).siblings() : List.of();
+        if (values.isEmpty()) {
             return 0;
         }
         // A value that has survived a delete is not subject to it.
         long basisHlc = RecordMarks.of(base).deletedHlc();
-        for (Sibling value : base.liveAt(nowMillis).siblings()) {
+        for (Sibling value : values) {
             basisHlc = Math.max(basisHlc, value.basisHlc() != 0 ? value.basisHlc() : value.hlc());
         }
         return basisHlc;

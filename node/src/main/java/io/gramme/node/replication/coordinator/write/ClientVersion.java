@@ -25,11 +25,13 @@ final class ClientVersion implements Replication.Subject {
     private final KeyRecord record;
     private final Dot dot;
     private final CausalContext context;
+    private final boolean isDuplicate;
     /** Created only in a cluster of several regions. */
     private @Nullable RelayedWrite relayed;
 
     /** @param context the context to return to the client */
-    ClientVersion(ClientWrite write, KeyRecord record, Dot dot, CausalContext context) {
+    ClientVersion(ClientWrite write, KeyRecord record, Dot dot, CausalContext context, boolean isDuplicate) {
+        this.isDuplicate = isDuplicate;
         this.write = write;
         this.record = record;
         this.dot = dot;
@@ -109,10 +111,12 @@ final class ClientVersion implements Replication.Subject {
         }
         LiveView view = shard().liveView(record, write.bucket());
         boolean returnBody = write.request().options().returnBody();
+        // The current ETag would let the client's next condition pass over writes that it has not seen.
+        boolean hidesEtag = isDuplicate && !returnBody && !view.isNotFound();
         return new WriteResult.Written(
                 dot,
                 returnBody ? record.context() : context,
-                view.etag(),
+                hidesEtag ? LiveView.etagOf(dot) : view.etag(),
                 returnBody ? view : null,
                 round.core().achievedQuorum(round.route().epoch()));
     }

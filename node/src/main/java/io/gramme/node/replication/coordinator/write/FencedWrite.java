@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The loser of two such writes may have been stored, and its client may retry it. The retry must not succeed just
  * because the record has the first attempt. It succeeds only if no later write has missed that attempt. Such a write
- * could be on any owner but the attempt's coordinator, so all of those are read first.
+ * has had the promises of a majority, so there is none if a majority still admits the attempt's own ballot. Otherwise
+ * it could be on any owner but the attempt's coordinator, and all of those are read.
  */
 final class FencedWrite {
     private static final int RETRY_AFTER_MILLIS = 100;
@@ -36,6 +37,7 @@ final class FencedWrite {
     private long ballot;
 
     private boolean hasRaisedBallot;
+    private boolean hasTriedFirstBallot;
     private boolean hasReadRivals;
 
     FencedWrite(RequestCheck check, Route route) {
@@ -60,7 +62,7 @@ final class FencedWrite {
     }
 
     void onPromised(long promised) {
-        ballot = promised;
+        ballot = Math.max(ballot, promised);
     }
 
     /** A ballot orders the write only if it is above the versions that the read has brought. */
@@ -75,7 +77,23 @@ final class FencedWrite {
         return !hasReadRivals && check.mayBeCopy() && (check.wasApplied() || check.findIn(base) != null);
     }
 
-    /** Returns a route on which only those owners are usable. */
+    /** Returns the earlier attempt's ballot or a lower one, unless it was tried or cannot be admitted; otherwise 0. */
+    long takeFirstBallot(KeyRecord base) {
+        RecordedRequest earlier = check.findIn(base);
+        long first = earlier != null
+                ? earlier.hlc()
+                : RequestId.endedUpToHlc(shard.ports.clock().wallMillis());
+        boolean isWorthTrying =
+                !hasTriedFirstBallot && shard.fences.admits(key, route.view().self(), first);
+        hasTriedFirstBallot = true;
+        return isWorthTrying ? first : 0;
+    }
+
+    void onFirstBallotAdmitted() {
+        hasReadRivals = true;
+    }
+
+    /** Returns a route on which only the owners that may hold a rival are usable. */
     Route takeRivals(KeyRecord base) {
         hasReadRivals = true;
         RecordedRequest earlier = check.findIn(base);

@@ -226,6 +226,7 @@ final class PatchCommit {
         if (!isRecorded && patch.check.wasApplied() && !base.siblings().isEmpty()) {
             metrics().retryRecognised();
             patch.isDuplicate = true;
+            patch.isOvertaken = true;
             patch.dot = base.siblings().getFirst().dot();
             return true;
         }
@@ -242,6 +243,8 @@ final class PatchCommit {
         } else if (result instanceof DocumentEditor.Duplicate duplicate) {
             metrics().retryRecognised();
             patch.isDuplicate = true;
+            Sibling receipt = base.sibling(duplicate.dot());
+            patch.isOvertaken = receipt != null && receipt.hlc() < editor.timestampFloor();
             patch.dot = duplicate.dot();
         } else {
             patch.dot = ((DocumentEditor.Applied) result).dot();
@@ -347,11 +350,13 @@ final class PatchCommit {
         if (!(sharedResult instanceof WriteResult.Written written)) {
             return sharedResult;
         }
+        Dot dot = Invariants.checkNotNull(patch.dot, "the record contains the patch");
+        boolean returnsBody = patch.request().options().returnBody();
         return new WriteResult.Written(
-                Invariants.checkNotNull(patch.dot, "the record contains the patch"),
+                dot,
                 written.context(),
-                written.etag(),
-                patch.request().options().returnBody() ? written.view() : null,
+                patch.isOvertaken && !returnsBody ? LiveView.etagOf(dot) : written.etag(),
+                returnsBody ? written.view() : null,
                 written.achievedQuorum(),
                 rewrittenBytes);
     }

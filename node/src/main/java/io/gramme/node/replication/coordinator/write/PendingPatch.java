@@ -37,6 +37,9 @@ final class PendingPatch implements RequestTimer.Timed {
     /** Whether an earlier attempt applied it. */
     boolean isDuplicate;
 
+    /** Whether other writes have followed that attempt, so that its client must not get the current ETag. */
+    boolean isOvertaken;
+
     private boolean responded;
 
     PendingPatch(ClientWrite write, Patch patch, ConsistencyLevel level) {

@@ -114,7 +114,7 @@ final class Replication implements RequestTimer.Timed {
                 .records()
                 .withoutTrimmedActors(write.key(), created.write().stored());
         Subject version = new ClientVersion(
-                write, stored.record(), created.write().dot(), created.write().context());
+                write, stored.record(), created.write().dot(), created.write().context(), false);
         Replication replication = new Replication(version, level, round);
         replication.encoded = round.copy.store(
                 created.reservation(), stored, replication.onStored(round.copy, replication.startTimingLocalWrite()));
@@ -127,7 +127,7 @@ final class Replication implements RequestTimer.Timed {
         KeyRecord record = duplicate.record();
         write.shard().ports.metrics().retried(record.sibling(duplicate.dot()) != null);
         replicateRecord(
-                new ClientVersion(write, record, duplicate.dot(), duplicate.context()),
+                new ClientVersion(write, record, duplicate.dot(), duplicate.context(), true),
                 level,
                 round,
                 RecordCodec.encode(record));

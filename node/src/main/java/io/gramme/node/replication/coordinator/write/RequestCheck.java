@@ -137,7 +137,7 @@ final class RequestCheck {
 
     /** Whether the record must keep the request until all owners have been read. */
     boolean mayHaveTwin(KeyRecord base, Route route) {
-        // With last writer wins, a twin has an earlier timestamp than the writes that follow the retry.
+        // With last writer wins, every retry reads first, so a twin is older than the writes that follow the retry.
         if (status == RetryStatus.FIRST || Shard.siblingsModeOf(write.bucket(), base) == SiblingsMode.LWW) {
             return false;
         }

@@ -100,6 +100,7 @@ final class WriteConditions {
     /** Returns the failure if a precondition does not hold for the view, otherwise {@code null}. */
     static @Nullable RequestFailure check(WriteRequest request, KeyRecord record, LiveView view, Route route) {
         RequestFailure failure = checkEtags(request, record, view, route);
+        failure = failure != null ? failure : checkNotDeleted(request, record, view, route);
         if (failure == null && request.options().preconditions().rejectSiblings() && leavesSiblings(request, view)) {
             return conflict(
                     Reason.CONFLICT,
@@ -117,6 +118,7 @@ final class WriteConditions {
     static @Nullable RequestFailure checkDocument(
             WriteRequest request, KeyRecord record, LiveView view, long nowMillis, Route route) {
         RequestFailure failure = checkEtags(request, record, view, route);
+        failure = failure != null ? failure : checkNotDeleted(request, record, view, route);
         if (failure != null || !request.options().preconditions().rejectSiblings() || view.isNotFound()) {
             return failure;
         }
@@ -127,6 +129,30 @@ final class WriteConditions {
         return isStale
                 ? conflict(
                         Reason.CONFLICT, "the write's context does not cover all changes of the document", view, route)
+                : null;
+    }
+
+    /** Whether the write has a condition that a delete of the key can make false. */
+    static boolean needsValue(WriteRequest request) {
+        return !request.options().preconditions().ifMatch().isEmpty() || needsCurrentContext(request);
+    }
+
+    private static boolean needsCurrentContext(WriteRequest request) {
+        CausalContext context = request.context();
+        return request.options().preconditions().rejectSiblings() && context != null && !context.isEmpty();
+    }
+
+    /** A write that rejects siblings must not revive a key that was deleted after its client had read it. */
+    private static @Nullable RequestFailure checkNotDeleted(
+            WriteRequest request, KeyRecord record, LiveView view, Route route) {
+        CausalContext context = request.context();
+        boolean missesDelete = context != null
+                && needsCurrentContext(request)
+                && view.isNotFound()
+                && record.siblings().stream()
+                        .anyMatch(version -> version.content().tombstone() && !version.isCoveredBy(context));
+        return missesDelete
+                ? conflict(Reason.CONFLICT, "the key was deleted after the write's context was read", view, route)
                 : null;
     }
 

@@ -110,16 +110,33 @@ final class WritePreparation {
                 || (fence != null && fence.needsBallot(local, base))) {
             readQuorum(base, false, next);
         } else if (fence != null && fence.needsRivals(base)) {
-            Route rivals = fence.takeRivals(base);
-            read(
-                    new Read(rivals, FencedWrite.allOf(rivals), ReadCore.Options.PLAIN, write.remainingMillis()),
-                    base,
-                    outcome -> continueAfter(outcome, next));
+            readRivals(fence, base, next);
         } else {
             subject.requests.forEach(check -> check.checkOvertaken(base));
             return false;
         }
         return true;
+    }
+
+    private void readRivals(FencedWrite fenced, KeyRecord base, Continuation next) {
+        long firstBallot = fenced.takeFirstBallot(base);
+        if (firstBallot == 0) {
+            Route rivals = fenced.takeRivals(base);
+            Read read = new Read(rivals, FencedWrite.allOf(rivals), ReadCore.Options.PLAIN, write.remainingMillis());
+            read(read, base, outcome -> continueAfter(outcome, next));
+            return;
+        }
+        ConsistencyLevel level = new ConsistencyLevel(majority(), majority(), false);
+        read(
+                new Read(route, level, ReadCore.Options.PLAIN, write.remainingMillis() / 2),
+                base,
+                firstBallot,
+                outcome -> {
+                    if (outcome instanceof QuorumRead.Merged) {
+                        fenced.onFirstBallotAdmitted();
+                    }
+                    next.onRead.run();
+                });
     }
 
     private boolean needsAllOwners(KeyRecord base) {
@@ -136,7 +153,10 @@ final class WritePreparation {
         if (subject.dependsOnState || subject.isPatch || request.options().returnBody()) {
             return true;
         }
-        return subject.requests.getFirst().isRepeat()
+        RequestCheck check = subject.requests.getFirst();
+        // With last writer wins, no merge drops a second copy, and it has the latest timestamp.
+        return check.isRepeat()
+                || (check.mayBeCopy() && write.bucket().siblings() == BucketSettings.Siblings.LWW)
                 || deletesAll(write)
                 || (request.id() != null
                         && (!route.preferences().selfIsOwner() || shard.responsiveOwners(route) < majority()));
@@ -239,10 +259,14 @@ final class WritePreparation {
 
     /** Starts a read, which also announces the write to the owners if they need that. */
     private void read(Read read, KeyRecord base, Consumer<QuorumRead> onEnd) {
+        read(read, base, fence == null ? 0 : fence.nextBallot(base), onEnd);
+    }
+
+    private void read(Read read, KeyRecord base, long ballot, Consumer<QuorumRead> onEnd) {
         List<RequestCheck> asked = needsLookup(base)
                 ? subject.requests.stream().filter(RequestCheck::mayBeCopy).toList()
                 : List.of();
-        long ballot = fence == null ? 0 : fence.nextBallot(base);
+
         Preparation preparation = ballot == 0 && asked.isEmpty()
                 ? null
                 : new Preparation(
@@ -355,7 +379,7 @@ final class WritePreparation {
         long settleUpToHlc =
                 fullReadMillis != 0 ? RequestId.endedUpToHlc(fullReadMillis) : awaitsProof ? 0 : forgetUpToHlc;
         return new WriteGuards(
-                !check.write.request().options().preconditions().ifMatch().isEmpty(),
+                WriteConditions.needsValue(check.write.request()),
                 deletesAll(check.write),
                 fence != null,
                 check.mayHaveTwin(base, route),

@@ -4,6 +4,7 @@ import static io.gramme.node.app.DocumentFixture.A;
 import static io.gramme.node.app.DocumentFixture.ABSENT;
 import static io.gramme.node.app.DocumentFixture.B;
 import static io.gramme.node.app.DocumentFixture.C;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gramme.node.app.DocumentFixture;
@@ -14,6 +15,7 @@ import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
 import io.gramme.node.replication.coordinator.WriteRequest.RetryStatus;
 import io.gramme.node.replication.coordinator.WriteResult;
+import io.gramme.node.store.causality.CausalContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -169,5 +171,54 @@ class ConditionsSimTest {
                     .isIn(Reason.PRIMARIES_UNAVAILABLE, Reason.QUORUM_FAILED, Reason.NOT_ENOUGH_REPLICAS);
             assertThat(failure.outcome()).isEqualTo(Outcome.NONE);
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LWW", "MERGE"})
+    void theRetryOfAWinnerSucceedsAfterAnotherOwnerHasDied(Siblings siblings) {
+        DocumentFixture fixture = new DocumentFixture(3, siblings);
+        fixture.put("0").succeedsAt(A);
+        Write write = fixture.put("1").ifMatch(fixture.read(A).etag()).id(1);
+        write.succeedsAt(C);
+        fixture.node(C).kill();
+
+        write.as(RetryStatus.REPEAT).succeedsAt(B);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aRetryDoesNotReturnTheEtagOfALaterWrite(Siblings siblings) {
+        DocumentFixture fixture = new DocumentFixture(3, siblings);
+        Write write = fixture.put("1").id(1);
+        String etag = write.succeedsAt(A).etag();
+        assertThat(write.as(RetryStatus.REPEAT).succeedsAt(B).etag()).isEqualTo(etag);
+        fixture.put("2").ifMatch(etag).succeedsAt(A);
+
+        Write next = fixture.put("3").ifMatch(write.succeedsAt(B).etag());
+
+        assertThat(next.failsAt(A).reason()).isEqualTo(Reason.PRECONDITION_FAILED);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aWriteThatRejectsSiblingsRevivesAKeyOnlyIfItHasSeenTheDelete(Siblings siblings) {
+        DocumentFixture fixture = new DocumentFixture(3, siblings);
+        fixture.put("1").w(3).succeedsAt(A);
+        CausalContext read = fixture.read(A).context();
+        fixture.put("2").context(read).rejectingSiblings().isHiddenAt(A);
+        fixture.delete().succeedsAt(B);
+        fixture.heal();
+        fixture.run(Duration.ofSeconds(10));
+        assertThat(fixture.awaitConverged()).isEqualTo(ABSENT);
+
+        RequestFailure failure =
+                fixture.put("3").context(read).rejectingSiblings().failsAt(A);
+
+        assertThat(failure.reason()).isEqualTo(Reason.CONFLICT);
+        fixture.put("4")
+                .context(requireNonNull(failure.context()))
+                .rejectingSiblings()
+                .succeedsAt(A);
+        assertThat(fixture.awaitConverged()).isEqualTo("4");
     }
 }

@@ -117,6 +117,21 @@ class RequestIdsSimTest {
     }
 
     @Test
+    void anUnmarkedRetryAtAnOwnerThatMissedItDoesNotOverrideALaterWrite() {
+        DocumentFixture fixture = new DocumentFixture(3, Siblings.LWW);
+        Write write = fixture.put("1").id(0).as(RetryStatus.POSSIBLE_COPY);
+        fixture.isolate(A);
+        write.succeedsAt(B);
+        fixture.put("2").succeedsAt(B);
+
+        write.failsAt(A);
+        fixture.heal();
+        fixture.run(Duration.ofSeconds(10));
+
+        assertThat(fixture.awaitConverged()).isEqualTo("2");
+    }
+
+    @Test
     void aCoordinatorThatIsCutOffStoresNoRetry() {
         DocumentFixture fixture = new DocumentFixture(3, Siblings.KEEP);
         fixture.isolate(A);
