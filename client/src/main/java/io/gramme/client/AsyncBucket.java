@@ -246,6 +246,20 @@ public final class AsyncBucket<K, V> {
                         .delete());
     }
 
+    /**
+     * Deletes whatever the key holds, and succeeds if that is nothing. No concurrent write that needs the key to exist
+     * brings it back, so use this for a logout.
+     */
+    public CompletableFuture<WriteResult> delete(K key) {
+        return deleteAll(key, WriteOptions.defaults());
+    }
+
+    CompletableFuture<WriteResult> deleteAll(K key, WriteOptions options) {
+        Key fullKey = fullKey(key);
+        KvCall call = call(fullKey).options(requireNonNull(options, NULL_OPTIONS), newRequestId());
+        return write("delete", fullKey, call.parameter("force", true).delete());
+    }
+
     /** Checks that the context of a delete covers at least one version, and returns it. */
     static Context requireDeleteContext(Context context) {
         if (requireNonNull(context, "the context is null: pass the context returned by a read of the key")

@@ -152,10 +152,7 @@ public final class AsyncDocuments<K, V> {
                 .isNone()) {
             return bucket.delete(key, context, options);
         }
-        Key fullKey = bucket.fullKey(key);
-        KvCall call =
-                bucket.call(fullKey).options(requireNonNull(options, AsyncBucket.NULL_OPTIONS), bucket.newRequestId());
-        return bucket.write("delete", fullKey, call.parameter("force", true).delete());
+        return bucket.deleteAll(key, options);
     }
 
     EncodedPatch encode(Patch patch) {

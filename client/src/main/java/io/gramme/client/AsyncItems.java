@@ -89,6 +89,11 @@ public final class AsyncItems<S, V> {
         return itemBucket.create(sort, value, options);
     }
 
+    /** Deletes whatever the item holds; see {@link AsyncBucket#delete(Object)}. */
+    public CompletableFuture<WriteResult> delete(S sort) {
+        return itemBucket.delete(sort);
+    }
+
     /** Calls {@link #delete(Object, Context, WriteOptions)} with the bucket's default settings. */
     public CompletableFuture<WriteResult> delete(S sort, Context context) {
         return itemBucket.delete(sort, context);

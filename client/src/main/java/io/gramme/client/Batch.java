@@ -51,6 +51,7 @@ public final class Batch {
     private final CallExecutor calls;
     private final List<BatchOperation> operations = new ArrayList<>();
     private boolean isSent;
+    private boolean hasSharedIds;
 
     Batch(CallExecutor calls) {
         this.calls = calls;
@@ -222,6 +223,7 @@ public final class Batch {
                         "ttl",
                         formatTtl(Objects.requireNonNull(options, AsyncBucket.NULL_OPTIONS)
                                 .ttl()));
+        hasSharedIds |= options.requestId() != null;
         PatchBatchOperation operation = new PatchBatchOperation(documents, fullKey, patch, options, json);
         add(operation);
         return operation.future();
@@ -312,6 +314,7 @@ public final class Batch {
     private JsonObject writeJson(String name, Key key, WriteOptions options) {
         JsonObject json = operationJson(name, key);
         String requestId = options.requestId();
+        hasSharedIds |= requestId != null;
         json.put("idempotencyKey", requestId == null ? calls.requests().wire().newId() : requestId);
         return json.put("ifMatch", options.etag())
                 .put("w", options.w())
@@ -396,6 +399,8 @@ public final class Batch {
             throw new IllegalStateException("the batch has been sent");
         }
         isSent = true;
-        return operations.isEmpty() ? CompletableFuture.completedFuture(null) : new BatchSender(calls).send(operations);
+        return operations.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : new BatchSender(calls, hasSharedIds).send(operations);
     }
 }

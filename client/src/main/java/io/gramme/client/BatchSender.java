@@ -33,8 +33,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A get that fails with 503 or 504 is sent again until the request timeout has passed, unless it would then
  * follow a later operation on its key. So is a change other than a patch that was refused as overloaded, if no attempt
  * can have had an effect.
+ *
+ * @param hasSharedIds whether the application chose the request id of any write
  */
-record BatchSender(CallExecutor calls) {
+record BatchSender(CallExecutor calls, boolean hasSharedIds) {
     private static final String BODY_PREFIX = "{\"operations\":[";
     private static final String BODY_SUFFIX = "]}";
     /** The bytes available for operations in the largest body that a node accepts. */
@@ -168,6 +170,9 @@ record BatchSender(CallExecutor calls) {
         Map<String, String> headers = new HashMap<>(calls.requests().settings().commonHeaders());
         headers.put("Content-Type", "application/json");
         headers.put("Accept", "application/json");
+        if (hasSharedIds) {
+            headers.put(Call.SHARED_ID_HEADER, "true");
+        }
         String body = part.stream()
                 .map(operation -> operation.json(isRepeat))
                 .collect(Collectors.joining(",", BODY_PREFIX, BODY_SUFFIX));

@@ -112,6 +112,12 @@ public final class Bucket<K, V> {
         return caller.await(async.on(caller).create(key, value, options));
     }
 
+    /** Deletes whatever the key holds; see {@link AsyncBucket#delete(Object)}. */
+    public WriteResult delete(K key) {
+        CallerThread caller = async.newCallerThread();
+        return caller.await(async.on(caller).delete(key));
+    }
+
     /** Calls {@link #delete(Object, Context, WriteOptions)} with the bucket's default settings. */
     public WriteResult delete(K key, Context context) {
         return delete(key, context, WriteOptions.defaults());

@@ -21,6 +21,8 @@ public record Call(
         byte[] body,
         @Nullable Key key) {
     static final String REPEAT_HEADER = "Gramme-Repeat";
+    /** Makes a node look for an earlier call with a request id that the application chose. */
+    static final String SHARED_ID_HEADER = "Gramme-Shared-Id";
 
     /** The longest timeout that a node accepts. */
     private static final long MAX_TIMEOUT_MILLIS = 60_000;

@@ -96,6 +96,11 @@ public final class Items<S, V> {
         return itemBucket.create(sort, value, options);
     }
 
+    /** Deletes whatever the item holds; see {@link AsyncBucket#delete(Object)}. */
+    public WriteResult delete(S sort) {
+        return itemBucket.delete(sort);
+    }
+
     /** Calls {@link #delete(Object, Context, WriteOptions)} with the bucket's default settings. */
     public WriteResult delete(S sort, Context context) {
         return itemBucket.delete(sort, context);

@@ -50,6 +50,7 @@ final class KvCall {
     KvCall options(WriteOptions options, @Nullable String defaultRequestId) {
         String requestId = options.requestId();
         return header("Idempotency-Key", requestId == null ? defaultRequestId : requestId)
+                .header(Call.SHARED_ID_HEADER, requestId == null ? null : "true")
                 .header("If-Match", options.etag())
                 .parameter("w", options.w())
                 .parameter("pw", options.pw())

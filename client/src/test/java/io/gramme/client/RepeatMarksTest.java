@@ -54,6 +54,32 @@ class RepeatMarksTest {
     }
 
     @Test
+    void declaresOnlyTheRequestIdsThatTheApplicationChose() {
+        AsyncBucket<String, String> bucket =
+                cluster.client.bucket("b", Codec.utf8(), Codec.utf8()).async();
+        cluster.responses.addAll(List.of(WRITTEN, WRITTEN, ONE_RESULT));
+        cluster.wire.run(bucket.delete("k"));
+        cluster.wire.run(bucket.put("k", "v", Context.none(), WITH_REQUEST_ID));
+        Batch batch = cluster.client.batch();
+        batch.patch(cluster.client.documents("b"), "k", PATCH, WITH_REQUEST_ID);
+        cluster.wire.run(batch.send());
+
+        assertThat(cluster.wire.dataRequests())
+                .extracting(sent -> sent.request().headers().getOrDefault("Gramme-Shared-Id", "-"))
+                .containsExactly("-", "true", "true");
+    }
+
+    @Test
+    void aDeleteWithoutAContextIsForced() {
+        cluster.responses.add(WRITTEN);
+
+        cluster.wire.run(
+                cluster.client.bucket("b", Codec.utf8(), Codec.utf8()).async().delete("k"));
+
+        assertThat(cluster.wire.dataRequests()).singleElement().asString().contains("DELETE", "force=true");
+    }
+
+    @Test
     void sendsARepeatedPatchOfABatchSeparatelyFromNewOnes() {
         patch(WITH_REQUEST_ID, WRITTEN);
         Batch batch = cluster.client.batch();

@@ -3,10 +3,15 @@ package io.gramme.node.api.http;
 import static io.gramme.node.api.http.SimHttpClient.firstAttempt;
 import static io.gramme.node.api.http.SimHttpClient.version;
 import static io.gramme.node.api.http.StatusTableTest.assertProblem;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gramme.node.store.causality.Receipts;
+import io.gramme.node.store.causality.Sibling;
+import io.gramme.node.store.storage.KeySpace;
+import io.gramme.node.store.storage.RecordStore;
+import io.gramme.ring.Key;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,6 +160,26 @@ class UnmarkedCopiesTest {
 
             assertProblem(client.send(line, create), 412, "precondition-failed", "unknown");
         }
+    }
+
+    @Test
+    void aRecordKeepsAnIdThatAnEarlierCallMayHaveHad() {
+        client.expect(204, "PUT /v1/kv/b/k?w=3 own", "Idempotency-Key", "a", "Gramme-Repeat", "false");
+        client.expect(
+                204,
+                "PUT /v1/kv/b/k?w=3 shared",
+                "Idempotency-Key",
+                "b",
+                "Gramme-Repeat",
+                "false",
+                "Gramme-Shared-Id",
+                "true");
+
+        var stored = (RecordStore.Present)
+                requireNonNull(cluster.node(0).records(0)).lookup(KeySpace.LIVE, Key.of("b", "k"));
+        assertThat(stored.stored().record().siblings())
+                .extracting(Sibling::mayHaveTwin)
+                .containsExactly(false, true);
     }
 
     @Test

@@ -113,13 +113,15 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
      *
      * @param repeat the batch's {@code Gramme-Repeat}, the default for the {@code repeat} of its changes
      * @param copyRisk whether the batch may be one of several copies
+     * @param retryRisk whether its request ids may have been sent before
      */
     record BatchContext(
             EncodedContexts contexts,
             Grant grant,
             long nowMillis,
             @Nullable String repeat,
-            CopyRisk copyRisk) {}
+            CopyRisk copyRisk,
+            CopyRisk retryRisk) {}
 
     /** Parses one operation. Invalid input is reported as {@link Invalid}, never thrown. */
     static BatchOperation parse(JsonNode json, BatchContext batch) {
@@ -175,7 +177,7 @@ record BatchOperation(String name, @Nullable Key key, boolean repeat, Action act
 
     private static RetryStatus retryStatus(JsonNode json, BatchContext batch) {
         return RepeatHeader.retryStatus(
-                json.path("repeat").asText(batch.repeat), hasWriteId(json) ? batch.copyRisk : CopyRisk.NONE);
+                json.path("repeat").asText(batch.repeat), hasWriteId(json) ? batch.retryRisk : CopyRisk.NONE);
     }
 
     private static boolean isStrong(JsonNode json, String name) throws InvalidException {

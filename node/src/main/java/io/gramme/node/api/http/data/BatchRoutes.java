@@ -150,7 +150,8 @@ public final class BatchRoutes {
                     exchange.grant(),
                     services.clock().wallMillis(),
                     exchange.header(Headers.REPEAT),
-                    exchange.copyRisk());
+                    exchange.copyRisk(),
+                    exchange.retryRisk());
             this.memory = new BatchMemory(services.memory(), exchange);
             this.response = new BatchResponse(exchange, responseType, operations.size());
             this.phases = new RequestTimeline[operations.size()];

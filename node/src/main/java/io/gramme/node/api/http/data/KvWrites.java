@@ -184,7 +184,7 @@ final class KvWrites {
         ConditionalHeaders conditions = ConditionalHeaders.ofWrite(
                 exchange.header(HttpHeaders.IF_MATCH), exchange.header(HttpHeaders.IF_NONE_MATCH));
         WriteRequest.RetryStatus attempt =
-                RepeatHeader.retryStatus(exchange.header(Headers.REPEAT), exchange.copyRisk());
+                RepeatHeader.retryStatus(exchange.header(Headers.REPEAT), exchange.retryRisk());
         return WriteOptions.parse(
                         query, context, conditions, attempt, services.clock().wallMillis())
                 .orProblem(WriteHeaders.rejectStrongHeaders(exchange));

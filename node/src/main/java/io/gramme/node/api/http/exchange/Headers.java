@@ -25,6 +25,9 @@ public final class Headers {
 
     public static final CharSequence START_BY = HttpHeaders.createOptimized("Gramme-Start-By");
     public static final CharSequence REPLIES = HttpHeaders.createOptimized("Gramme-Replies");
+    /** Declares that the application chose the request id, so that an earlier call may have had it. */
+    static final CharSequence SHARED_ID = HttpHeaders.createOptimized("Gramme-Shared-Id");
+
     public static final CharSequence OWNERS = HttpHeaders.createOptimized("Gramme-Owners");
     public static final CharSequence DURABLE = HttpHeaders.createOptimized("Gramme-Durable");
     public static final CharSequence REGIONS = HttpHeaders.createOptimized("Gramme-Regions");

@@ -199,6 +199,11 @@ public final class HttpExchange {
         return call instanceof HttpCall ? CopyRisk.of(method(), path(), this::header) : CopyRisk.NONE;
     }
 
+    /** Like {@link #copyRisk()}, but an earlier call with the same request id counts as a copy too. */
+    public CopyRisk retryRisk() {
+        return header(Headers.SHARED_ID) != null ? CopyRisk.WITH_ID : copyRisk();
+    }
+
     /** Like {@link #copyRisk()}, for one change of a batch. */
     public CopyRisk copyRisk(boolean hasId) {
         return call instanceof HttpCall ? CopyRisk.of(hasId, this::header) : CopyRisk.NONE;

@@ -32,7 +32,8 @@ class BatchOperationTest {
         EncodedContexts contexts = new EncodedContexts(List.of(new byte[32]));
         return BatchOperation.parse(
                         VerbatimJson.parseLines(line, 1).get(0),
-                        new BatchOperation.BatchContext(contexts, grant, NOW_MILLIS, null, CopyRisk.NONE))
+                        new BatchOperation.BatchContext(
+                                contexts, grant, NOW_MILLIS, null, CopyRisk.NONE, CopyRisk.NONE))
                 .action();
     }
 

@@ -29,7 +29,7 @@ class RequestParsingTest {
     private static final int BODY_BYTES = 4 << 20;
     private static final String PUT = "{'op':'put','bucket':'b','key':'k',";
     private static final BatchOperation.BatchContext BATCH = new BatchOperation.BatchContext(
-            new EncodedContexts(List.of(new byte[32])), Grant.EVERYTHING, 1_000, null, CopyRisk.NONE);
+            new EncodedContexts(List.of(new byte[32])), Grant.EVERYTHING, 1_000, null, CopyRisk.NONE, CopyRisk.NONE);
 
     private static byte[] json(String text) {
         return text.replace("PUT", PUT).replace('\'', '"').replace('^', '\n').getBytes(UTF_8);
