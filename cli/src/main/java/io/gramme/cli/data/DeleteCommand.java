@@ -25,9 +25,7 @@ public final class DeleteCommand implements Runnable {
     @Mixin
     StrongOption strong = new StrongOption();
 
-    @Option(
-            names = "--force",
-            description = "Makes the node read the key first and delete exactly the versions that it finds.")
+    @Option(names = "--force", description = "Deletes whatever the key holds, without a context.")
     boolean force;
 
     @Mixin

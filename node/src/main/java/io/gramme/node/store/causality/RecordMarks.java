@@ -1,6 +1,7 @@
 package io.gramme.node.store.causality;
 
 import io.gramme.common.bytes.ByteSink;
+import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,14 +13,27 @@ import org.jspecify.annotations.Nullable;
  * @param contestedHlc such writes up to this time may have lost against one that had not seen them
  * @param forgottenHlc requests up to this time were dropped, unless they may have a twin
  * @param settledHlc requests up to this time were dropped, because no twin of them can appear any more
+ * @param renewal the newest renewal of a document's expiry, or {@code null}
  */
-public record RecordMarks(long deletedHlc, long fencedHlc, long contestedHlc, long forgottenHlc, long settledHlc) {
-    public static final RecordMarks NONE = new RecordMarks(0, 0, 0, 0, 0);
+public record RecordMarks(
+        long deletedHlc,
+        long fencedHlc,
+        long contestedHlc,
+        long forgottenHlc,
+        long settledHlc,
+        @Nullable Renewal renewal) {
+    public static final RecordMarks NONE = new RecordMarks(0, 0, 0, 0, 0, null);
 
     /** An upper bound of the encoded length. */
-    static final int MAX_BYTES = 48;
+    static final int MAX_BYTES = 64;
 
-    private static final int COUNT = 5;
+    private static final int COUNT = 6;
+
+    /** A patch that has given its document a new expiry time. */
+    public record Renewal(long hlc, long expiryMillis) {
+        private static final Comparator<@Nullable Renewal> ORDER =
+                Comparator.nullsFirst(Comparator.comparingLong(Renewal::hlc).thenComparingLong(Renewal::expiryMillis));
+    }
 
     /** Drops a mark that another one implies, so that it takes no space. */
     public RecordMarks {
@@ -44,7 +58,8 @@ public record RecordMarks(long deletedHlc, long fencedHlc, long contestedHlc, lo
                 Math.max(left.fencedHlc, right.fencedHlc),
                 Math.max(contestedHlc(first, second), contestedHlc(second, first)),
                 Math.max(left.forgottenHlc, right.forgottenHlc),
-                Math.max(left.settledHlc, right.settledHlc));
+                Math.max(left.settledHlc, right.settledHlc),
+                Renewal.ORDER.compare(left.renewal, right.renewal) < 0 ? right.renewal : left.renewal);
     }
 
     /** A side's fenced writes are contested if the other side has a later one, and has not seen all of this side. */
@@ -61,11 +76,36 @@ public record RecordMarks(long deletedHlc, long fencedHlc, long contestedHlc, lo
     }
 
     public RecordMarks withForgotten(long hlc) {
-        return hlc <= forgottenHlc ? this : new RecordMarks(deletedHlc, fencedHlc, contestedHlc, hlc, settledHlc);
+        return hlc <= forgottenHlc
+                ? this
+                : new RecordMarks(deletedHlc, fencedHlc, contestedHlc, hlc, settledHlc, renewal);
     }
 
     RecordMarks withSettled(long hlc) {
-        return hlc <= settledHlc ? this : new RecordMarks(deletedHlc, fencedHlc, contestedHlc, forgottenHlc, hlc);
+        return hlc <= settledHlc
+                ? this
+                : new RecordMarks(deletedHlc, fencedHlc, contestedHlc, forgottenHlc, hlc, renewal);
+    }
+
+    public RecordMarks withRenewal(Renewal newest) {
+        return new RecordMarks(deletedHlc, fencedHlc, contestedHlc, forgottenHlc, settledHlc, newest);
+    }
+
+    /**
+     * Extends the expiry of a document's entry that was written concurrently with the renewal that these marks hold. It
+     * would otherwise expire before the rest of the document.
+     *
+     * @param entrySide the marks of the record that holds the entry
+     */
+    Sibling renewConcurrent(Sibling entry, RecordMarks entrySide) {
+        if (renewal == null || Renewal.ORDER.compare(entrySide.renewal, renewal) >= 0) {
+            return entry;
+        }
+        long renewedMillis = HybridClock.millis(renewal.hlc);
+        long expiryMillis = entry.content().expiryMillis();
+        return expiryMillis > renewedMillis && expiryMillis < renewal.expiryMillis
+                ? entry.renewed(renewedMillis, renewal.expiryMillis)
+                : entry;
     }
 
     /** Whether a record with these marks has dropped the request. */
@@ -73,9 +113,10 @@ public record RecordMarks(long deletedHlc, long fencedHlc, long contestedHlc, lo
         return request.hlc() <= settledHlc || (!request.mayHaveTwin() && request.hlc() <= forgottenHlc);
     }
 
-    /** Writes one bit for each mark that is set, and then their distances from the record's timestamp. */
+    /** Writes one bit for each mark that is set, their distances from the record's timestamp, and a renewal's expiry. */
     void write(long recordHlc, ByteSink sink) {
-        long[] marks = {deletedHlc, fencedHlc, contestedHlc, forgottenHlc, settledHlc};
+        long[] marks = {deletedHlc, fencedHlc, contestedHlc, forgottenHlc, settledHlc, renewal == null ? 0 : renewal.hlc
+        };
         int present = 0;
         for (int i = 0; i < COUNT; i++) {
             present |= marks[i] == 0 ? 0 : 1 << i;
@@ -85,6 +126,9 @@ public record RecordMarks(long deletedHlc, long fencedHlc, long contestedHlc, lo
             if (mark != 0) {
                 sink.varint(recordHlc - mark);
             }
+        }
+        if (renewal != null) {
+            sink.varint(renewal.expiryMillis);
         }
     }
 
@@ -97,7 +141,8 @@ public record RecordMarks(long deletedHlc, long fencedHlc, long contestedHlc, lo
         for (int i = 0; i < COUNT; i++) {
             marks[i] = (present & (1 << i)) == 0 ? 0 : readTimestamp(recordHlc, source);
         }
-        RecordMarks result = new RecordMarks(marks[0], marks[1], marks[2], marks[3], marks[4]);
+        Renewal renewal = marks[5] == 0 ? null : new Renewal(marks[5], source.varint(Long.MAX_VALUE));
+        RecordMarks result = new RecordMarks(marks[0], marks[1], marks[2], marks[3], marks[4], renewal);
         if (result.forgottenHlc != marks[3]) {
             throw new MalformedRecordException("a mark of forgotten requests that are settled");
         }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A version survives if both sides hold it, or if the other side's context covers neither its dot nor an alias. A
  *       version that a side covers but does not hold was overwritten there. A conditional write also yields to a
  *       delete on the other side ({@link Sibling#basisHlc}). If one side has emptied a version, it
- *       stays emptied. Of a document's entry, the higher revision and the later renewal stay.
+ *       stays emptied. Of a document's entry, the higher revision and the later renewal stay, and an entry that a renewal has missed gets its expiry.
  *   <li>In keep mode, versions with equal request tags collapse into the one with the smallest dot. A tagged write that
  *       was superseded on either side is dropped under all of its dots.
  *   <li>In LWW mode, only the survivor with the highest (timestamp, dot) remains. Tags are ignored, so that the
@@ -116,9 +116,9 @@ final class RecordMerge {
             if (order == 0) {
                 addShared(firstSiblings.get(i++), secondSiblings.get(j++));
             } else if (order < 0) {
-                addUnlessSuperseded(firstSiblings.get(i++), second);
+                addUnlessSuperseded(firstSiblings.get(i++), first, second);
             } else {
-                addUnlessSuperseded(secondSiblings.get(j++), first);
+                addUnlessSuperseded(secondSiblings.get(j++), second, first);
             }
         }
     }
@@ -147,14 +147,14 @@ final class RecordMerge {
         }
     }
 
-    private void addUnlessSuperseded(Sibling sibling, KeyRecord otherSide) {
+    private void addUnlessSuperseded(Sibling sibling, KeyRecord side, KeyRecord otherSide) {
         // An entry has no aliases, so the other side need not be searched for it.
         boolean superseded =
                 sibling.entry() != null ? otherSide.context().covers(sibling.dot()) : isSuperseded(sibling, otherSide);
         if (superseded || sibling.isOverriddenBy(RecordMarks.of(otherSide))) {
             retire(sibling);
         } else {
-            survivors.add(sibling);
+            survivors.add(RecordMarks.of(otherSide).renewConcurrent(sibling, RecordMarks.of(side)));
         }
     }
 

@@ -45,6 +45,7 @@ public record WriteGuards(
                         isFenced ? hlc : before.fencedHlc(),
                         before.contestedHlc(),
                         before.forgottenHlc(),
-                        before.settledHlc());
+                        before.settledHlc(),
+                        before.renewal());
     }
 }

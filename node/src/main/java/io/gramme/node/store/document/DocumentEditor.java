@@ -115,6 +115,11 @@ public final class DocumentEditor {
         this.evictedUntilMillis = PatchReceipts.evictedUntilMillis(document.receipts);
     }
 
+    /** The wall-clock time at which the patches are applied. */
+    public long nowMillis() {
+        return nowMillis;
+    }
+
     /** The record before the patches. */
     public KeyRecord base() {
         return base;
@@ -190,6 +195,9 @@ public final class DocumentEditor {
         guards = edit.guards();
         if (guards != null) {
             marks = guards.marksAfter(Objects.requireNonNullElse(marks, RecordMarks.NONE), timestamp);
+            if (edit.patch().renews()) {
+                marks = marks.withRenewal(new RecordMarks.Renewal(timestamp, edit.expiryMillis()));
+            }
             receipt = receipt.guarded(guards.mayHaveTwin(), 0);
         }
         PatchReceipts.add(document, receipt);

@@ -105,8 +105,8 @@ paths:
         Replaces exactly the versions that `Gramme-Context` covers. A write without a context replaces nothing and becomes a
         sibling of the existing values. The coordinator responds once W distinct nodes have fsynced the write.
 
-        Preconditions are evaluated against a quorum read and are best effort: two coordinators may evaluate them
-        concurrently, and if both writes pass, they become siblings.
+        Preconditions are evaluated against a quorum read. While a node fails, two competing writes can both pass and become
+        siblings. In an `lww` or merge bucket only one can, and it needs a majority of the owners.
 
         In a bucket with `siblings: merge`, the body must be JSON, whatever its `Content-Type`, and may have no metadata. It
         replaces the document and its expiry time. Without a context, it replaces what a read at R returns.
@@ -194,7 +194,7 @@ paths:
         document. A counter is any integer field, a set is any array, and both may be absent or `null`. Elements are strings, numbers,
         booleans or `null`, and are compared by their JSON text, so `1` and `1.0` differ.
 
-        A patch of only `inc` and `add` reads nothing first. Any other patch removes or replaces what `Gramme-Context`
+        A patch removes or replaces what `Gramme-Context`
         covers or, without a context, what a read at R returns. Of two concurrent writes of one field, the later timestamp
         wins. An owner of the key must be reachable.
 
@@ -2726,7 +2726,7 @@ components:
     consistent: {name: consistent, in: query, schema: {type: boolean}, description: Ensures that the result is stored on R owners before it is returned.}
     prefer: {name: Prefer, in: header, schema: {type: string}, description: "`wait=n` makes the request a long poll."}
     readAfter: {name: Gramme-Read-After, in: header, schema: {type: string}, description: "Lets a client read its own writes. Send the context of an earlier response, or several separated by commas (up to 2,048 characters), and the result is at least as new as the versions that they cover. If the local region lacks those versions, the other regions are read too. If no node has them any more, the read still succeeds, provided that the key has since been purged or written again."}
-    force: {name: force, in: query, schema: {type: boolean}, description: "Deletes without a context, removing exactly the versions that a read at R returns."}
+    force: {name: force, in: query, schema: {type: boolean}, description: "Deletes without a context, removing the versions that a read at R returns, and concurrent writes that need the key to exist."}
     sort: {name: sort, in: path, required: true, schema: {type: string}, description: The item's sort key. It has at least 1 byte and at most 1024 bytes together with the key.}
     itemSort: {name: sort, in: query, schema: {type: string}, description: "Selects the item with this sort key instead of the plain key. Any bytes, percent-encoded."}
     keyPrefix: {name: prefix, in: query, schema: {type: string}, description: "Selects only plain keys and collections whose key has this prefix. Any bytes, percent-encoded."}

@@ -15,6 +15,7 @@ import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.ValueBytes;
+import io.gramme.node.store.document.DocumentRenderer;
 import io.gramme.ring.Key;
 import io.gramme.ring.Ring;
 import org.jspecify.annotations.Nullable;
@@ -109,7 +110,9 @@ final class ClientVersion implements Replication.Subject {
             shard().ports.metrics().quorumMissed(write.request().operation(), Failures.missReasonOf(result));
             return Failures.quorumMissed(result, round.core().replicas(), round.route());
         }
-        LiveView view = shard().liveView(record, write.bucket());
+        LiveView view = write.appliedMillis() != 0
+                ? DocumentRenderer.view(record, write.appliedMillis())
+                : shard().liveView(record, write.bucket());
         boolean returnBody = write.request().options().returnBody();
         // The current ETag would let the client's next condition pass over writes that it has not seen.
         boolean hidesEtag = isDuplicate && !returnBody && !view.isNotFound();

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param remoteRecord the key's record in all regions that the write's conditions concern, or {@code null} if it was
  *     not read or there is none
  * @param onLocalEnd called when replication in this region has a result, even if the client waits for other regions
+ * @param appliedMillis the wall-clock time at which a document was changed, or 0. The response shows its state at that
+ *     time, because it may expire before the replicas respond
  */
 record ClientWrite(
         Shard shard,
@@ -31,13 +33,14 @@ record ClientWrite(
         long startNanos,
         @Nullable KeyRecord remoteRecord,
         Consumer<WriteResult> onResult,
-        Runnable onLocalEnd) {
+        Runnable onLocalEnd,
+        long appliedMillis) {
     static ClientWrite of(
             LocalWrites localWrites, ShardStore store, WriteRequest request, Consumer<WriteResult> onResult) {
         Shard shard = localWrites.shard;
         BucketSettings bucket = shard.ports.buckets().settings(request.key().bucket());
         return new ClientWrite(
-                shard, localWrites.relays, store, request, bucket, shard.nowNanos(), null, onResult, () -> {});
+                shard, localWrites.relays, store, request, bucket, shard.nowNanos(), null, onResult, () -> {}, 0);
     }
 
     /**
@@ -47,13 +50,23 @@ record ClientWrite(
     ClientWrite afterRemoteRead(@Nullable KeyRecord mergedRecord) {
 
         return new ClientWrite(
-                shard, relays, store, request, bucket, shard.nowNanos(), mergedRecord, onResult, onLocalEnd);
+                shard, relays, store, request, bucket, shard.nowNanos(), mergedRecord, onResult, onLocalEnd, 0);
     }
 
     /** Returns a write with this one's times that stands for several patches. */
-    ClientWrite forSharedCommit(WriteRequest common, Consumer<WriteResult> onCommonResult, Runnable onCommitEnd) {
+    ClientWrite forSharedCommit(
+            WriteRequest common, Consumer<WriteResult> onCommonResult, Runnable onCommitEnd, long wallMillis) {
         return new ClientWrite(
-                shard, relays, store, common, bucket, startNanos, remoteRecord, onCommonResult, onCommitEnd);
+                shard,
+                relays,
+                store,
+                common,
+                bucket,
+                startNanos,
+                remoteRecord,
+                onCommonResult,
+                onCommitEnd,
+                wallMillis);
     }
 
     RegionQuorum regions() {

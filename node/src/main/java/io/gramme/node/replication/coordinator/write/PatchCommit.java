@@ -295,7 +295,8 @@ final class PatchCommit {
         }
         Dot dot = Invariants.checkNotNull(included.get(0).dot, "the record contains the patch");
         boolean reportsBytes = editor.hasChanged() && route.ring().level().allows(FeatureLevel.TENANTS);
-        ClientWrite sharedWrite = sharedWriteFor(included, reportsBytes ? sizeBound / included.size() : 0);
+        ClientWrite sharedWrite =
+                sharedWriteFor(included, reportsBytes ? sizeBound / included.size() : 0, editor.nowMillis());
         if (!editor.hasChanged()) {
             Replication.replicateDuplicate(
                     sharedWrite, leadPatch.level, round, new LocalWriteResult.Duplicate(record, dot, record.context()));
@@ -329,7 +330,7 @@ final class PatchCommit {
     }
 
     /** Returns the write that stands for all patches in the record, and passes its result to each. */
-    private ClientWrite sharedWriteFor(List<PendingPatch> included, long rewrittenBytesEach) {
+    private ClientWrite sharedWriteFor(List<PendingPatch> included, long rewrittenBytesEach, long wallMillis) {
         WriteRequest request = leadPatch.request();
         WriteRequest withBody = new WriteRequest(
                 request.key(),
@@ -343,7 +344,8 @@ final class PatchCommit {
         return leadPatch.write.forSharedCommit(
                 withBody,
                 result -> included.forEach(patch -> patch.respond(resultOf(patch, result, rewrittenBytesEach))),
-                onEnd);
+                onEnd,
+                wallMillis);
     }
 
     private static WriteResult resultOf(PendingPatch patch, WriteResult sharedResult, long rewrittenBytes) {

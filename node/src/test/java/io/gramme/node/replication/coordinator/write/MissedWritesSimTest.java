@@ -14,6 +14,7 @@ import io.gramme.node.app.DocumentFixture.Write;
 import io.gramme.node.cluster.buckets.BucketSettings.Siblings;
 import io.gramme.node.replication.coordinator.ReadResult;
 import io.gramme.node.replication.coordinator.RequestFailure;
+import io.gramme.node.replication.coordinator.WriteResult;
 import io.gramme.node.store.causality.LiveView;
 import io.gramme.node.store.causality.WriteApplier;
 import java.time.Duration;
@@ -81,6 +82,34 @@ class MissedWritesSimTest {
         fixture.run(Duration.ofMinutes(1));
         fixture.put("3").returningBody().failsAt(A);
         assertThat(fixture.get(A)).isInstanceOf(RequestFailure.class);
+    }
+
+    @Test
+    void aRenewalAlsoExtendsTheFieldsOfAConcurrentPatch() {
+        DocumentFixture fixture = new DocumentFixture(3);
+        fixture.patch("{'merge':{'role':'guest'},'inc':{'/n':1}}")
+                .ttl(Duration.ofSeconds(8))
+                .w(3)
+                .succeedsAt(B);
+
+        fixture.patch("{'renew':true}").ttl(Duration.ofMinutes(1)).send(A, ignored -> {});
+        fixture.patch("{'merge':{'role':'member'},'inc':{'/n':1}}").send(B, ignored -> {});
+        fixture.run(Duration.ofSeconds(30));
+
+        assertThat(fixture.awaitConverged()).isEqualTo("{'n':2,'role':'member'}");
+        fixture.run(Duration.ofSeconds(31));
+        assertThat(fixture.awaitConverged()).isEqualTo(ABSENT);
+    }
+
+    @Test
+    void aPatchReturnsItsDocumentEvenIfThatExpiresBeforeTheResponse() {
+        DocumentFixture fixture = new DocumentFixture(3);
+        List.of(A, B, C).forEach(node -> fixture.slowDownFsyncs(node, Duration.ofMillis(100)));
+
+        WriteResult.Written written =
+                fixture.increment(1).ttl(Duration.ofMillis(50)).returningBody().succeedsAt(A);
+
+        assertThat(requireNonNull(written.view()).siblings()).hasSize(1);
     }
 
     @Test
