@@ -182,6 +182,7 @@ public final class DocumentClients {
     PatchBuilder newChange(Key key, @Nullable DocumentView base) {
         DocumentChange change = new DocumentChange(changes.size() + 1, key, base, wallMillis(), nowNanos());
         change.isEveryday = everyday;
+        change.mayLoseReceipt = writeChecks.hasTinyBounds();
         changes.put(change.requestId(), change);
         clockSkew.track(change);
         return new PatchBuilder(change);

@@ -86,7 +86,7 @@ final class WriteChecks {
     }
 
     /** Whether a few patches are enough to reach a bound on the requests that a document keeps. */
-    private boolean hasTinyBounds() {
+    boolean hasTinyBounds() {
         return cluster.simulation().network().keyFaults().scaled(PatchReceipts.MAX_RECEIPTS)
                 < PatchReceipts.MAX_RECEIPTS;
     }
