@@ -24,6 +24,7 @@ final class BusyCounter {
     private final Client client;
     private final Key key;
     private final long expiryMillis;
+    private final long createdNanos;
     private final List<RetriedWrite> increments = new ArrayList<>();
     private boolean mustKeepExpiry = true;
     private int pending;
@@ -31,6 +32,7 @@ final class BusyCounter {
 
     BusyCounter(Client client) {
         this.client = client;
+        this.createdNanos = client.nowNanos();
         this.key = client.newKey(BucketKind.MERGE);
         this.expiryMillis = client.wallMillis() + TTL_MILLIS;
         // A thousand increments cost as much as the rest of a run.
@@ -106,7 +108,8 @@ final class BusyCounter {
         long acknowledged =
                 increments.stream().filter(RetriedWrite::isAcknowledged).count();
         long possible = increments.stream().filter(RetriedWrite::mayHaveApplied).count();
-        if (count(view) < acknowledged || count(view) > possible) {
+        boolean mayCountTwice = client.faults().wasSplitSince(createdNanos);
+        if (count(view) < acknowledged || (count(view) > possible && !mayCountTwice)) {
             client.reportProblem(
                     key, "counts " + count(view) + " after " + acknowledged + " to " + possible + " increments");
         } else if (mustKeepExpiry && view.siblings().getFirst().content().expiryMillis() != expiryMillis) {

@@ -22,10 +22,12 @@ final class Overwrites {
     private final Key key;
     private final int puts;
     private final boolean deletes;
+    private final long startNanos;
     private final List<RetriedWrite> writes = new ArrayList<>();
 
     Overwrites(Client client) {
         this.client = client;
+        this.startNanos = client.nowNanos();
         this.key = client.newKey(client.anyKind());
         this.puts = client.random.nextInt(3) > 0 ? MANY_PUTS : 1 + client.random.nextInt(4);
         this.deletes = client.random.nextInt(2) == 0;
@@ -52,6 +54,9 @@ final class Overwrites {
     }
 
     private void check(LiveView view) {
+        if (client.faults().wasSplitSince(startNanos)) {
+            return;
+        }
         int last = writes.size() - 1;
         int first = writes.getLast().isAcknowledged() ? last : last - 1;
         List<String> values = Client.values(view);

@@ -49,7 +49,7 @@ final class DocumentTraffic {
         this.observers = observers;
         this.random = cluster.simulation().fork("document traffic");
         this.clients = new DocumentClients(
-                cluster, responders, stableOwners && !plan.shape().hasRegions(), plan.isEveryday(), observers);
+                cluster, responders, stableOwners && !plan.shape().hasRegions(), plan.appliesRetriesOnce(), observers);
         this.workload = new DocumentWorkload(clients, random.fork("mix"));
     }
 

@@ -68,7 +68,7 @@ final class RunContext {
         tightenLimitsIfPlanned();
         this.oracle = new Oracle(
                 Set.of(Cluster.LWW_BUCKET),
-                new Oracle.Conditions(plan.purges(), plan.clocksAgree(), plan.isEveryday(), plan.trims()),
+                new Oracle.Conditions(plan.purges(), plan.clocksAgree(), plan.appliesRetriesOnce(), plan.trims()),
                 loop::nowNanos);
         this.cluster = Cluster.bootstrapped(simulation, plan.shape(), bootstrapped, metrics);
         addEmptyMachines(metrics);
@@ -100,7 +100,7 @@ final class RunContext {
                         plan.hasStrongKeys(),
                         plan.clocksAgree(),
                         plan.clocksAgree() && !plan.has(Action.CLOCK_DRIFT),
-                        plan.isEveryday()),
+                        plan.appliesRetriesOnce()),
                 oracle::reportProblem,
                 coverage);
         this.regionOracles = new RegionOracles(

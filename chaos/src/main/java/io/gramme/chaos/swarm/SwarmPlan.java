@@ -166,6 +166,11 @@ public record SwarmPlan(
         return EverydaySteps.isEveryday(this);
     }
 
+    /** Whether the run is an everyday run in which no cut leaves a quorum on each side. */
+    boolean appliesRetriesOnce() {
+        return isEveryday() && !(has(Action.PARTITION) && shape.nodes() > 3);
+    }
+
     private static boolean isDisruptive(Step step) {
         return step.action().isFault() && step.action() != Action.ENABLE_STRONG;
     }
