@@ -19,4 +19,9 @@ public record Preconditions(List<String> ifMatch, boolean ifNoneMatchAny, boolea
     public boolean isEmpty() {
         return ifMatch.isEmpty() && !ifNoneMatchAny && !rejectSiblings;
     }
+
+    /** Whether the conditions depend on which versions the key has, and not only on its existence. */
+    public boolean namesVersion() {
+        return rejectSiblings || !(ifMatch.isEmpty() || ifMatch.contains("*"));
+    }
 }

@@ -93,7 +93,7 @@ final class FullReads {
     }
 
     /** Whether the record has expired entries, which another owner may have renewed. */
-    private boolean mayLackRenewal(Route route, KeyRecord record) {
+    boolean mayLackRenewal(Route route, KeyRecord record) {
         long wallMillis = shard.ports.clock().wallMillis();
         return route.ring().level().allows(FeatureLevel.PATH_OPERATIONS)
                 && record.siblings().stream()

@@ -6,6 +6,7 @@ import io.gramme.node.cluster.transport.ReplicaMessage.Preparation;
 import io.gramme.node.cluster.transport.ReplicaMessage.RequestState;
 import io.gramme.node.replication.coordinator.Mutation;
 import io.gramme.node.replication.coordinator.Outcome;
+import io.gramme.node.replication.coordinator.Preconditions;
 import io.gramme.node.replication.coordinator.ReadRequest;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.replication.coordinator.RequestFailure.Reason;
@@ -194,7 +195,7 @@ final class WritePreparation {
         Quorums.Result quorum = Quorums.read(get, write.bucket(), shard.settings, route);
         ConsistencyLevel level = levelOfRead(Invariants.checkNotNull(quorum.level(), "a default quorum is valid"));
         ReadCore.Options options =
-                new ReadCore.Options(false, hasRead ? null : subject.readAfter, true).completedBy(completion());
+                new ReadCore.Options(false, hasRead ? null : subject.readAfter, true).completedBy(completion(base));
         Read read = new Read(route, unreadable ? level.withAnOwner() : level, options, write.remainingMillis());
         read(read, base, outcome -> {
             recovered |= unreadable && outcome instanceof QuorumRead.Merged;
@@ -208,13 +209,22 @@ final class WritePreparation {
         });
     }
 
-    private @Nullable SloppyCompletion completion() {
+    private @Nullable SloppyCompletion completion(KeyRecord base) {
         if (subject.dependsOnState) {
             return null;
         }
-        return returnsBody()
+        return returnsBody() || mayLoseExpiry(base)
                 ? SloppyCompletion.forValues(shard, write.bucket())
                 : new SloppyCompletion(null, shard::isResponsive);
+    }
+
+    /** A patch without a TTL would make a document permanent, if only this node's copy of it has expired. */
+    private boolean mayLoseExpiry(KeyRecord base) {
+        long wallMillis = shard.ports.clock().wallMillis();
+        return subject.isPatch
+                && fullReads.mayLackRenewal(route, base)
+                && subject.requests.stream()
+                        .anyMatch(check -> check.write.request().expiryMillis(write.bucket(), wallMillis) == 0);
     }
 
     private boolean returnsBody() {
@@ -223,7 +233,7 @@ final class WritePreparation {
 
     /** A read that only protects the write needs no more nodes than the write does. */
     private ConsistencyLevel levelOfRead(ConsistencyLevel defaultRead) {
-        if (fence != null) {
+        if (fence != null || mayOverrideLaterWrites()) {
             return new ConsistencyLevel(defaultRead.count(), defaultRead.ownersNeeded(), false)
                     .withMajorityOf(route.preferences().current());
         }
@@ -234,6 +244,14 @@ final class WritePreparation {
         return defaultRead.count() >= count || subject.requests.stream().noneMatch(RequestCheck::isRepeat)
                 ? defaultRead
                 : new ConsistencyLevel(count, defaultRead.ownersNeeded(), defaultRead.sloppy(), false);
+    }
+
+    /** With last writer wins, a retry on the small side of a cut would undo what followed its first attempt. */
+    private boolean mayOverrideLaterWrites() {
+        return isGuarded
+                && write.bucket().siblings() == BucketSettings.Siblings.LWW
+                && subject.requests.getFirst().isRepeat()
+                && subject.level.count() >= majority();
     }
 
     /** A context that no quorum covers may be from another region, or name actors that were trimmed. */
@@ -386,13 +404,14 @@ final class WritePreparation {
                 new WriteGuards.Retention(shard.scaled(maxRequests), forgetUpToHlc, settleUpToHlc));
     }
 
-    /** With last writer wins, a conditional delete needs no mark, and must leave none if it loses against its rival. */
+    /** A delete whose condition names a version must not remove a rival that has the same condition. */
     private boolean deletesAll(ClientWrite candidate) {
         WriteRequest request = candidate.request();
+        Preconditions conditions = request.options().preconditions();
         return isGuarded
                 && request.mutation() instanceof Mutation.Delete
                 && (candidate.bucket().siblings() == BucketSettings.Siblings.LWW
-                        ? request.options().preconditions().isEmpty()
-                        : request.context() == null);
+                        ? conditions.isEmpty()
+                        : request.context() == null && !conditions.namesVersion());
     }
 }

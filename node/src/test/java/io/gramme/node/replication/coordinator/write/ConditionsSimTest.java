@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -67,6 +68,21 @@ class ConditionsSimTest {
         fixture.run(Duration.ofSeconds(10));
 
         assertThat(fixture.awaitConverged()).isEqualTo(ABSENT);
+    }
+
+    @Test
+    void aDeleteKeepsAConcurrentPutWithTheSameEtag() {
+        DocumentFixture fixture = new DocumentFixture(3, Siblings.KEEP);
+        fixture.put("0").w(3).succeedsAt(A);
+        String etag = fixture.read(A).etag();
+        fixture.put("1").ifMatch(etag).isHiddenAt(A);
+        fixture.run(Duration.ofSeconds(10));
+        fixture.delete().ifMatch(etag).succeedsAt(B);
+
+        fixture.heal();
+        fixture.run(Duration.ofSeconds(10));
+
+        assertThat(fixture.awaitConverged()).isEqualTo("1");
     }
 
     @ParameterizedTest

@@ -48,6 +48,21 @@ class MissedWritesSimTest {
         assertThat(fixture.awaitConverged()).isEqualTo(ABSENT);
     }
 
+    @Test
+    void anOwnerThatMissedARenewalDoesNotMakeTheDocumentPermanent() {
+        DocumentFixture fixture = new DocumentFixture(4);
+        fixture.increment(1).ttl(Duration.ofSeconds(5)).w(3).succeedsAt(A);
+        fixture.isolate(A, FALLBACK);
+        fixture.patch("{'renew':true}").ttl(Duration.ofMinutes(1)).succeedsAt(B);
+        fixture.run(Duration.ofSeconds(10));
+
+        fixture.increment(1).failsAt(A);
+        fixture.heal();
+        fixture.run(Duration.ofMinutes(1));
+
+        assertThat(fixture.awaitConverged()).isEqualTo(ABSENT);
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"KEEP", "MERGE"})
     void aReturnedBodyIncludesWritesThatItsCoordinatorHasMissed(Siblings siblings) {

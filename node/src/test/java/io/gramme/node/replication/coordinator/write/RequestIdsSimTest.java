@@ -132,6 +132,21 @@ class RequestIdsSimTest {
     }
 
     @Test
+    void aRetryOnTheSmallSideOfACutDoesNotUndoADelete() {
+        DocumentFixture fixture = new DocumentFixture(4, Siblings.LWW);
+        fixture.isolate(A, FALLBACK);
+        Write write = fixture.put("1").id(0);
+        write.succeedsAt(B);
+        fixture.delete().succeedsAt(B);
+
+        write.as(RetryStatus.REPEAT).failsAt(A);
+        fixture.heal();
+        fixture.run(Duration.ofSeconds(10));
+
+        assertThat(fixture.awaitConverged()).isEqualTo(ABSENT);
+    }
+
+    @Test
     void aCoordinatorThatIsCutOffStoresNoRetry() {
         DocumentFixture fixture = new DocumentFixture(3, Siblings.KEEP);
         fixture.isolate(A);
