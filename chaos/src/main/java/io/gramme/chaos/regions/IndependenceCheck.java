@@ -15,6 +15,7 @@ import io.gramme.node.cluster.transport.ReplicaMessage;
 import io.gramme.node.cluster.transport.Request;
 import io.gramme.node.replication.coordinator.RequestFailure;
 import io.gramme.node.store.causality.CausalContext;
+import io.gramme.node.store.causality.RecordedRequest;
 import io.gramme.ring.Key;
 import io.gramme.ring.Member;
 import io.gramme.ring.Ring;
@@ -131,8 +132,8 @@ final class IndependenceCheck {
     }
 
     /**
-     * Checks a request that a node sends to another region. Old receipts, expired entries and old sessions need a read of
-     * all owners.
+     * Checks a request that a node sends to another region. Old receipts, retried requests, expired entries
+     * and old sessions need a read of all owners.
      */
     void onCrossing(String from, String to, Request request) {
         if (request instanceof PurgeMessage.LeftoversRequest poll) {
@@ -145,12 +146,18 @@ final class IndependenceCheck {
                         && !read.key().isStrong()
                         && !(read.mode() == ReplicaMessage.ReadMode.FULL && polledPartitions.contains(read.partition()))
                         && !(read.mode() == ReplicaMessage.ReadMode.FULL
-                                && DocumentClients.isTenantDocument(read.key()))
+                                && (DocumentClients.isTenantDocument(read.key()) || keepsRetry(from, read.key())))
                         && !DocumentClients.isDocument(read.key())
                         && !SdkClients.isCounter(read.key()));
         if (mustStayLocal) {
             findings.reportProblem(
                     "a " + request.getClass().getSimpleName() + " went from region " + from + " to " + to);
         }
+    }
+
+    private boolean keepsRetry(String region, Key key) {
+        return cluster.runningIn(region).stream()
+                .map(node -> ReplicaInspector.liveRecord(node, key))
+                .anyMatch(record -> record != null && RecordedRequest.countWithTwin(record, Long.MAX_VALUE) > 0);
     }
 }

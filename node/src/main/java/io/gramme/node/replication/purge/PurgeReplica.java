@@ -115,9 +115,7 @@ final class PurgeReplica {
             return foldState;
         }
         if (!(outcome instanceof HeaderFound found) || found.header().versionHash() != item.versionHash()) {
-            return ledger.isPurgedVersion(item.key(), item.versionHash())
-                    ? PurgeItemState.PURGED
-                    : PurgeItemState.OTHER;
+            return isDone(item) ? PurgeItemState.PURGED : PurgeItemState.OTHER;
         }
         if (storage.checkDurability(KeySpace.LIVE, item.key(), durability -> {}) == null) {
             return PurgeItemState.NOT_NOW;
@@ -134,6 +132,14 @@ final class PurgeReplica {
         KeyRecord record = present.stored().record();
         boolean eligible = item.trim() ? isTrimmable(record) : PurgeRules.isDead(record, clock.wallMillis());
         return eligible ? PurgeItemState.SAME : PurgeItemState.OTHER;
+    }
+
+    /** A version that was only trimmed does not count as purged, and the reverse. */
+    private boolean isDone(PurgeItem item) {
+        LedgerEntry entry = ledger.isPurgedVersion(item.key(), item.versionHash())
+                ? records.readLedger(item.key()).entry()
+                : null;
+        return entry != null && (entry.kind() == Kind.TRIMMED) == item.trim();
     }
 
     /**

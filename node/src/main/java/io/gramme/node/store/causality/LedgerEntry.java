@@ -57,7 +57,14 @@ public record LedgerEntry(
         if (merged.siblings().isEmpty()) {
             return local != null && losesToPurgedTombstone(local, incoming) ? KeyRecord.merge(local, incoming) : null;
         }
-        return kind == Kind.PURGED ? merged : trim(merged);
+        if (kind == Kind.PURGED) {
+            return merged;
+        }
+        // An owner that has missed the trim has no entry, and could never agree with one that kept trimming.
+        KeyRecord trimmed = trim(merged);
+        CausalContext received =
+                local == null ? incoming.context() : incoming.context().union(local.context());
+        return trimmed.with(trimmed.context().union(received), trimmed.siblings());
     }
 
     /**

@@ -264,11 +264,8 @@ class PurgeReplicaTest {
         assertThat(trimmed.marker())
                 .as("otherwise the actor would reuse its first dot")
                 .isNull();
-        records.receive(Storage.WriteKind.ORDINARY, ChangeCause.REPAIR, KEY, untrimmed, durability -> {});
-        awaitSync();
-        assertThat(Objects.requireNonNull(storedRecord()).record())
-                .as("a delayed copy does not restore the trimmed actors")
-                .isEqualTo(trimmed.record());
+        assertThat(apply(item(untrimmed, true))).containsExactly(PurgeItemState.PURGED);
+        assertThat(apply(item(untrimmed, false))).as("a trim is no purge").containsExactly(PurgeItemState.OTHER);
     }
 
     @Test

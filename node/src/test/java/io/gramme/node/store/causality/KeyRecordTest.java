@@ -121,7 +121,7 @@ class KeyRecordTest {
     }
 
     @Test
-    void aTrimmedClockStaysTrimmedWhenAnOldCopyArrives() {
+    void aTrimmedRecordAgreesWithAnOwnerThatMissedTheTrim() {
         a.put("v1", CausalContext.EMPTY);
         KeyRecord old = a.record();
         b.receive(a).put("v2", b.get());
@@ -130,8 +130,11 @@ class KeyRecordTest {
         assertThat(trimmed.record().context().vector().size()).isEqualTo(1);
         assertThat(trimmed.record().trimmed()).isNull();
         LedgerEntry ledger = new LedgerEntry(LedgerEntry.Kind.TRIMMED, trimmed.removed());
-        assertThat(ledger.merge(trimmed.record(), full)).isEqualTo(trimmed.record());
-        assertThat(ledger.merge(trimmed.record(), old)).isEqualTo(trimmed.record());
+        assertThat(ledger.merge(trimmed.record(), trimmed.record())).isEqualTo(trimmed.record());
+        assertThat(ledger.merge(trimmed.record(), full)).isEqualTo(full);
+        assertThat(ledger.merge(trimmed.record(), old))
+                .as("no value comes back")
+                .isEqualTo(full);
         assertThat(ledger.merge(null, old)).isNull();
     }
 }
