@@ -330,11 +330,11 @@ final class KeyHistory {
     }
 
     /**
-     * Whether a write has {@code If-Match}, and a delete of the whole key may be later than the newest unconditional
+     * Whether a write needs the key to exist, and a delete of the whole key may be later than the newest unconditional
      * write that it builds on.
      */
     boolean mayYieldToDelete(@Nullable LogicalWrite write) {
-        if (write == null || write.matched().isEmpty()) {
+        if (write == null || !write.needsValue()) {
             return false;
         }
         long basisHlc = basisHlcOf(write);
@@ -345,15 +345,19 @@ final class KeyHistory {
                 .anyMatch(delete -> delete.isIndeterminate()
                         || dotsOf(delete).stream()
                                 .map(dots::get)
-                                .anyMatch(dot -> dot == null || dot.sibling().hlc() > basisHlc));
+                                .anyMatch(dot ->
+                                        dot == null || (dot.sibling().hlc() > basisHlc && !hasSeen(write, dot))));
+    }
+
+    private static boolean hasSeen(LogicalWrite write, ObservedDot delete) {
+        return write.rejectsSiblings() && write.contextCovers(delete.dot());
     }
 
     private long basisHlcOf(LogicalWrite conditional) {
         long basisHlc = 0;
         for (Sibling version : conditional.matched()) {
             LogicalWrite write = knownWriteOf(version);
-            basisHlc =
-                    Math.max(basisHlc, write == null || write.matched().isEmpty() ? version.hlc() : basisHlcOf(write));
+            basisHlc = Math.max(basisHlc, write != null && write.needsValue() ? basisHlcOf(write) : version.hlc());
         }
         return basisHlc;
     }

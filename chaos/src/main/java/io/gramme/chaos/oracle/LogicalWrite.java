@@ -25,6 +25,7 @@ public final class LogicalWrite {
     private BooleanSupplier mayGetTtl = () -> false;
     private boolean hasAssignedTtl;
     private boolean deleteWithoutContext;
+    private boolean rejectsSiblings;
     private List<Sibling> matched = List.of();
     /** Covers all that the observed attempts of a forced delete have replaced. */
     private @Nullable CausalContext forcedBound;
@@ -190,7 +191,7 @@ public final class LogicalWrite {
      * different nodes are ordered only from one millisecond to the next.
      */
     boolean supersedes(LogicalWrite earlier) {
-        return !(earlier.content.tombstone() && !matched.isEmpty())
+        return !(earlier.content.tombstone() && needsValue())
                 && earlier.attempts.stream()
                         .anyMatch(attempt ->
                                 attempt.state == State.ACKED && attempt.ackedNanos() + 2_000_000 < startNanos());
@@ -216,6 +217,20 @@ public final class LogicalWrite {
     /** Makes this a write that may replace only the live versions of a view. */
     public void ifMatch(LiveView view) {
         matched = view.siblings();
+    }
+
+    /** Makes this a write whose context, if it has one, must cover all live versions. */
+    public void rejectSiblings() {
+        rejectsSiblings = context != null && !context.isEmpty();
+    }
+
+    /** Whether a delete of the key can make its condition false. */
+    boolean needsValue() {
+        return rejectsSiblings || !matched.isEmpty();
+    }
+
+    boolean rejectsSiblings() {
+        return rejectsSiblings;
     }
 
     /** The versions that its {@code If-Match} names. */

@@ -54,7 +54,7 @@ public final class Oracle {
         this.conditions = conditions;
     }
 
-    Conditions conditions() {
+    public Conditions conditions() {
         return conditions;
     }
 

@@ -229,6 +229,9 @@ final class ClientOperation {
     }
 
     private void send(LogicalWrite write, int machine, WriteRequest.Options options, Consumer<WriteResult> onResult) {
+        if (options.preconditions().rejectSiblings()) {
+            write.rejectSiblings();
+        }
         WriteRequest request = new WriteRequest(
                 write.key(),
                 Mutation.of(write.content(), write.isDeleteWithoutContext()),

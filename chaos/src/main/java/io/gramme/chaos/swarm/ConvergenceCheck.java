@@ -241,10 +241,11 @@ final class ConvergenceCheck {
 
     /**
      * A region that missed the end of a purge keeps its tombstone until the next round, which needs the dead member.
+     * If a trim changes a tombstone during its purge, the next round waits until the ledger entries have expired.
      */
     private boolean awaitsPurgeCompletion(Key key, Map<String, ReplicaInspector.Copy> copies) {
-        return !deadMachineName.isEmpty()
-                && cluster.shape().hasRegions()
+        return (oracle.conditions().trims()
+                        || (!deadMachineName.isEmpty() && cluster.shape().hasRegions()))
                 && cluster.running().stream().anyMatch(node -> ReplicaInspector.isInLedger(node, key))
                 && areEqual(copies.entrySet().stream()
                         .filter(copy -> copy.getValue().record() != null)
