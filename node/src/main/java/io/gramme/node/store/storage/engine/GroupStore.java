@@ -203,6 +203,11 @@ final class GroupStore {
         return result;
     }
 
+    /** Keeps the key's lookup until {@link #move}, which cannot wait for the disk. */
+    void startMove(byte[] indexKey) {
+        recentKeys.addUncommitted(indexKey, 1);
+    }
+
     /**
      * Points a key to the copy of its frame, if it still points to the original.
      *
@@ -210,6 +215,7 @@ final class GroupStore {
      */
     boolean move(byte[] indexKey, long source, long target) {
         IndexLookup found = lookup(indexKey);
+        recentKeys.addUncommitted(indexKey, -1);
         IndexEntry old = entryOf(found);
         if (old == null || !pointsTo(old, source)) {
             return false;

@@ -201,6 +201,7 @@ final class ShardCompactor {
             inFlight++;
             storage.metrics().compacted(0, frame.frameBytes());
             log.reserve(frame.frameBytes());
+            group.startMove(indexKey);
             CommitCallback onMoved = (position, durability) -> {
                 group.move(indexKey, frame.position(), position);
                 onCommitted(position, durability);
