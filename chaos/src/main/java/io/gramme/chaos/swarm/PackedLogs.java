@@ -83,15 +83,25 @@ final class PackedLogs {
         }
         cluster.runUntil(TIMEOUT, () -> pending.stream().noneMatch(machine -> isUp(machine, nodes)));
         segmentsBefore.forEach((machine, segments) -> {
-            List<Integer> missed = compressibleSegments(cluster.machine(machine).disk()).stream()
-                    .filter(segments::contains)
-                    .toList();
+            List<Integer> missed = missedSegments(machine, segments);
             if (isUp(machine, nodes) && (pending.contains(machine) || !missed.isEmpty())) {
                 run.oracle.reportProblem(cluster.machine(machine).name()
                         + (pending.contains(machine) ? " is still compacting after " + TIMEOUT : " has compacted")
                         + ", and has not packed the segments " + missed);
             }
         });
+    }
+
+    /** The file of a relocated segment may be deleted shortly after the compaction has ended. */
+    private List<Integer> missedSegments(int machine, List<Integer> segmentsBefore) {
+        List<Integer> missed =
+                new ArrayList<>(compressibleSegments(cluster.machine(machine).disk()));
+        missed.retainAll(segmentsBefore);
+        if (!missed.isEmpty()) {
+            cluster.run(Duration.ofSeconds(1));
+            missed.retainAll(LogFiles.all(cluster.machine(machine).disk()));
+        }
+        return missed;
     }
 
     private boolean isUp(int machine, Map<Integer, RunningNode> nodes) {
