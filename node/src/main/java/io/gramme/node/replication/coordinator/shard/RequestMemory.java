@@ -26,6 +26,9 @@ public final class RequestMemory {
     /** There are up to three generations, so a request stays for twice this time at least. */
     private static final long GENERATION_MILLIS = 35_000;
 
+    /** Longer than a request's default timeout. */
+    private static final long START_MILLIS = 10_000;
+
     private static final SipHash KEY_HASH = SipHash.withKey(0x4772616d6d65000bL, 0x7265717565737473L);
 
     /** Newest first. */
@@ -56,6 +59,11 @@ public final class RequestMemory {
                 current.hasOverflowed |= !current.add(hash(key, request.fingerprint()), true);
             }
         }
+    }
+
+    /** Whether a request may have waited for this node's start, while its client retried it elsewhere. */
+    public boolean mayHaveMissedRetry(long nowMillis) {
+        return nowMillis - HybridClock.millis(startHlc) < START_MILLIS;
     }
 
     /** Whether requests from before this node's start can still be retried. */

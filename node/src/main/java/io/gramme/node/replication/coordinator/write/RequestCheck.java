@@ -1,5 +1,6 @@
 package io.gramme.node.replication.coordinator.write;
 
+import io.gramme.node.cluster.buckets.BucketSettings;
 import io.gramme.node.cluster.transport.ReplicaMessage.RequestState;
 import io.gramme.node.replication.coordinator.Outcome;
 import io.gramme.node.replication.coordinator.RequestFailure;
@@ -54,9 +55,22 @@ final class RequestCheck {
         this.write = write;
         this.shard = write.shard();
         this.fingerprint = fingerprint;
+        this.status = statusOf(write);
+    }
+
+    /** With last writer wins, no merge drops a first attempt that follows its retry, so a node that was away asks. */
+    private static RetryStatus statusOf(ClientWrite write) {
         WriteRequest request = write.request();
-        this.status =
-                request.id() == null ? RetryStatus.FIRST : request.options().retryStatus();
+        if (request.id() == null) {
+            return RetryStatus.FIRST;
+        }
+        RetryStatus marked = request.options().retryStatus();
+        boolean mayBeOvertaken = marked == RetryStatus.FIRST
+                && write.bucket().siblings() == BucketSettings.Siblings.LWW
+                && write.shard()
+                        .requests
+                        .mayHaveMissedRetry(write.shard().ports.clock().wallMillis());
+        return mayBeOvertaken ? RetryStatus.POSSIBLE_COPY : marked;
     }
 
     long fingerprint() {

@@ -107,6 +107,7 @@ class RequestIdsSimTest {
     @Test
     void aFirstAttemptThatItsRetryHasOvertakenDoesNotOverwriteLaterPuts() {
         DocumentFixture fixture = new DocumentFixture(3, Siblings.LWW);
+        fixture.run(Duration.ofSeconds(10));
         Write write = fixture.put("1").id(0);
         write.as(RetryStatus.REPEAT).succeedsAt(B);
         overwrite(fixture, B, 2 * KeyRecord.MAX_RETIRED, RetryStatus.FIRST);
@@ -114,6 +115,22 @@ class RequestIdsSimTest {
         write.as(RetryStatus.FIRST).succeedsAt(A);
 
         assertThat(fixture.awaitConverged()).isEqualTo("0");
+    }
+
+    @Test
+    void aFirstAttemptThatWaitedForItsNodeToStartDoesNotUndoADelete() {
+        DocumentFixture fixture = new DocumentFixture(4, Siblings.LWW);
+        fixture.node(A).kill();
+        Write write = fixture.put("1").id(0);
+        write.as(RetryStatus.REPEAT).succeedsAt(B);
+        fixture.delete().succeedsAt(B);
+        fixture.node(FALLBACK).kill();
+        fixture.start(A);
+        assertThat(fixture.localRecord(A)).isNull();
+
+        write.as(RetryStatus.FIRST).succeedsAt(A);
+
+        assertThat(fixture.awaitConverged()).isEqualTo(ABSENT);
     }
 
     @Test
