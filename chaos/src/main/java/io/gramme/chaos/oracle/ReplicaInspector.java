@@ -5,6 +5,7 @@ import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.node.replication.coordinator.shard.HintStore;
 import io.gramme.node.store.causality.Dot;
 import io.gramme.node.store.causality.KeyRecord;
+import io.gramme.node.store.causality.LedgerEntry;
 import io.gramme.node.store.causality.Sibling;
 import io.gramme.node.store.storage.KeySpace;
 import io.gramme.node.store.storage.RecordStore;
@@ -109,8 +110,8 @@ public final class ReplicaInspector {
      */
     public static boolean hasSeen(RunningNode node, Key key, Dot dot) {
         RecordStore records = AckCheck.recordsOf(node, key);
-        KeyRecord purged = records == null ? null : records.purgedRecord(key);
-        return (purged != null && purged.context().covers(dot))
+        LedgerEntry removed = records == null ? null : records.readLedger(key).entry();
+        return (removed != null && removed.context().covers(dot))
                 || allCopies(node, key).stream().anyMatch(copy -> copy.context().covers(dot));
     }
 

@@ -43,7 +43,7 @@ public final class SdkClients {
      * The applications that a run can check.
      *
      * @param strongKeys whether the operators enable strong keys
-     * @param counters whether the clocks agree, so that receipts last for as long as the SDK retries
+     * @param counters whether receipts last for as long as the SDK retries
      * @param exactClocks whether they do not drift either, so that timestamps order successive writes
      * @param everyday whether the run has default guarantees, and at most one everyday fault at a time
      */

@@ -244,6 +244,7 @@ final class RecoveryOperator {
         ring.members().all().stream()
                 .filter(member -> !member.isActive())
                 .forEach(member -> pending.add(member.name() + " is " + member.state()));
+        unplannedLostMembers().forEach(member -> pending.add(member.name() + " is lost, and still owns partitions"));
         for (RunningNode node : members()) {
             SimHealth.reasons(node.node()).forEach(reason -> pending.add(node.machine() + " reports: " + reason));
             node.node().rebalancer().transfers().retired().stream()

@@ -98,7 +98,7 @@ final class RunContext {
                 cluster,
                 new SdkClients.Conditions(
                         plan.hasStrongKeys(),
-                        plan.clocksAgree(),
+                        plan.clocksAgree() && (plan.appliesRetriesOnce() || !plan.hasFewReceipts()),
                         plan.clocksAgree() && !plan.has(Action.CLOCK_DRIFT),
                         plan.appliesRetriesOnce()),
                 oracle::reportProblem,

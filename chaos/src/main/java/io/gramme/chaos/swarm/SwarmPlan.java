@@ -5,6 +5,7 @@ import io.gramme.chaos.cluster.RegionTopology;
 import io.gramme.chaos.cluster.RetentionPeriods;
 import io.gramme.node.base.runtime.Randomness;
 import io.gramme.node.base.runtime.SeededRandomness;
+import io.gramme.node.store.document.PatchReceipts;
 import io.gramme.node.store.storage.Header;
 import io.gramme.ring.FeatureLevel;
 import java.time.Duration;
@@ -200,6 +201,11 @@ public record SwarmPlan(
     /** Whether a few actors make a version vector long enough to be trimmed. */
     boolean trims() {
         return TinySizes.of(this).applyAsInt(Header.MAX_UNTRIMMED_ENTRIES) < Header.MAX_UNTRIMMED_ENTRIES;
+    }
+
+    /** Whether a few patches evict the receipts of a document. */
+    boolean hasFewReceipts() {
+        return TinySizes.of(this).applyAsInt(PatchReceipts.MAX_RECEIPTS) < PatchReceipts.MAX_RECEIPTS;
     }
 
     /** Whether entries of the purge ledger expire within the run. */
