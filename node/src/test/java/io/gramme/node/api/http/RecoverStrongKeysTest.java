@@ -58,7 +58,7 @@ class RecoverStrongKeysTest {
         cluster.nodes().stop(2);
         awaitHealth("n3 is stopped");
         assertThat(recover("{\"lost\":[\"n3\"]}").text()).isEqualTo("{\"epoch\":\"3\",\"strongHistoryAtRisk\":[]}");
-        assertThat(ring(0).isLost(2)).isTrue();
+        cluster.runUntil("the shard has the new ring", () -> ring(0).isLost(2));
         assertThat(events()).doesNotContain("may lack acknowledged changes");
     }
 

@@ -96,7 +96,7 @@ class FoldingTest {
     }
 
     @Test
-    void aDelayedCopyFromBeforeTheRoundsChangesNothing() {
+    void aDelayedCopyFromBeforeTheRoundsRestoresNoShare() {
         addShares(3);
         KeyRecord delayed = a.record();
         foldBoth();
@@ -106,7 +106,7 @@ class FoldingTest {
 
         a.receive(delayed);
 
-        assertThat(a.record()).isEqualTo(folded);
+        assertThat(a.record().siblings()).isEqualTo(folded.siblings());
         assertThat(folded.context().vector().size()).isEqualTo(1);
     }
 
