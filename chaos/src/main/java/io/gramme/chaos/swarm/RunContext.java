@@ -94,15 +94,7 @@ final class RunContext {
         this.everyday = new EverydayClients(cluster, observers);
         this.feeds = FeedTraffic.consumers(plan, oracle, workload, documents.clients(), strong.clients());
         this.backup = FeedTraffic.backup(plan, oracle, workload, documents.clients(), strong.clients());
-        this.sdk = new SdkClients(
-                cluster,
-                new SdkClients.Conditions(
-                        plan.hasStrongKeys(),
-                        plan.clocksAgree() && (plan.appliesRetriesOnce() || !plan.hasFewReceipts()),
-                        plan.clocksAgree() && !plan.has(Action.CLOCK_DRIFT),
-                        plan.appliesRetriesOnce()),
-                oracle::reportProblem,
-                coverage);
+        this.sdk = new SdkClients(cluster, sdkConditions(plan), oracle::reportProblem, coverage);
         this.regionOracles = new RegionOracles(
                 cluster,
                 responders,
@@ -136,6 +128,14 @@ final class RunContext {
         };
         coverage.setListener(eventFaults::onEvent);
         cluster.tapMessages(coverage.tap(documents.tap(next), cluster));
+    }
+
+    private static SdkClients.Conditions sdkConditions(SwarmPlan plan) {
+        return new SdkClients.Conditions(
+                plan.hasStrongKeys(),
+                plan.clocksAgree() && (plan.appliesRetriesOnce() || !plan.hasFewReceipts()),
+                plan.clocksAgree() && !plan.has(Action.CLOCK_DRIFT),
+                plan.appliesRetriesOnce());
     }
 
     private void tightenLimitsIfPlanned() {

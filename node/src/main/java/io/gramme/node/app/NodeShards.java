@@ -80,13 +80,7 @@ final class NodeShards {
             finds.add(new Finds(shard, ports.loops(), shardCoordinators, coordinators.get(shard)));
         }
         HomeRegionLists.listen(shardCoordinators.get(0).shard(), coordinators.get(0));
-        new ClockSkewMonitor(
-                        ports.agreedClock(),
-                        all.get(0).clocks(),
-                        node.publisher(),
-                        node.events(),
-                        ports.metrics().membership())
-                .start();
+        monitorClocks(node);
         this.trust = new NodeTrust(
                 new NodeTrust.Ports(
                         ports.control().loop(),
@@ -127,6 +121,16 @@ final class NodeShards {
                 ports.clock(), NodeDisk.Cell.TERM_START.writer(ports), membership::announce, disk.termStart());
         this.feeds = connectFeeds(shardCoordinators, membership, node.budget());
         announceConditions(membership, node.budget());
+    }
+
+    private void monitorClocks(NodeShard.Shared node) {
+        new ClockSkewMonitor(
+                        ports.agreedClock(),
+                        all.get(0).clocks(),
+                        node.publisher(),
+                        node.events(),
+                        ports.metrics().membership())
+                .start();
     }
 
     private void announceConditions(Membership membership, BackgroundBudget budget) {
