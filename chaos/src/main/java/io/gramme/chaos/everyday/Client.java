@@ -53,7 +53,8 @@ final class Client {
     }
 
     BucketKind anyKind() {
-        return BucketKind.values()[random.nextInt(BucketKind.values().length)];
+        List<BucketKind> kinds = List.of(BucketKind.values());
+        return kinds.get(random.nextInt(kinds.size()));
     }
 
     /** Returns the program's key, which may be an item of a collection. */
