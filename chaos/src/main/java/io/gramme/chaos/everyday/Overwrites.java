@@ -6,7 +6,6 @@ import io.gramme.node.store.causality.LiveView;
 import io.gramme.ring.Key;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +65,7 @@ final class Overwrites {
         boolean mayBeAbsent = first < 0 || last == puts;
         if (values.isEmpty()
                 ? !mayBeAbsent
-                : !allowed.containsAll(values) || Set.copyOf(values).size() < values.size()) {
+                : !allowed.containsAll(values) || values.stream().distinct().count() < values.size()) {
             client.reportProblem(
                     key,
                     "has " + values + " after its only writer's acknowledged "
