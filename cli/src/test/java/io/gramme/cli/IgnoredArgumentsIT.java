@@ -147,7 +147,8 @@ class IgnoredArgumentsIT {
         node.on("GET /v1/kv/unused", 200, Map.of(), "{\"keys\":[]}");
         runAtNode("bench --bucket unused");
         runAtNode("bench --bucket cart --yes");
-        assertThat(mutatingRequests()).containsExactly("PUT /v1/buckets/unused", "PUT /v1/buckets/cart");
+        assertThat(mutatingRequests())
+                .containsExactly("PUT /v1/buckets/unused", "PUT /v1/buckets/cart?discardSiblings=true");
     }
 
     @Test
