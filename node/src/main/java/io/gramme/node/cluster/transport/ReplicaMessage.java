@@ -194,8 +194,8 @@ public sealed interface ReplicaMessage extends Message {
         ANNOUNCED,
         /** The request was applied, and the record has dropped it. */
         APPLIED,
-        /** The request is not known, but the owner has restarted since records dropped recent requests. */
-        UNKNOWN_AFTER_RESTART,
+        /** The request is not known, but records have dropped recent requests that the owner could not note. */
+        UNKNOWN_AFTER_GAP,
         /** The request is not known, but the owner has had no room for some recent requests. */
         UNKNOWN_AFTER_OVERFLOW
     }

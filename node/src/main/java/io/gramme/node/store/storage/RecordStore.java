@@ -68,13 +68,13 @@ public final class RecordStore {
     private Consumer<Key> onPurgedCopy = key -> {};
     private Consumer<Key> onHintOrTransfer = key -> {};
     private IntConsumer onLwwDiscarded = versions -> {};
-    private MergeListener onMerged = (key, side, merged) -> {};
+    private MergeListener onMerged = (key, local, incoming, merged) -> {};
     private @Nullable ChangeListener onChange;
 
-    /** Receives each of the two sides of a merge of live records, with the result. It must not keep their values. */
+    /** Receives the two sides of a merge of live records, with the result. It must not keep their values. */
     @FunctionalInterface
     public interface MergeListener {
-        void onMerged(Key key, KeyRecord side, KeyRecord merged);
+        void onMerged(Key key, @Nullable KeyRecord local, KeyRecord incoming, KeyRecord merged);
     }
 
     /** Receives the changes to live data, on the shard's event loop. */
@@ -437,6 +437,7 @@ public final class RecordStore {
             return mergeWithLedger(kind, cause, key, input, onDurable);
         }
         if (existing == null) {
+            reportMerge(key, null, incoming, incoming);
             return write(kind, cause, key, new StoredRecord(null, incoming), onDurable);
         }
         StoredRecord local = existing.stored;
@@ -486,10 +487,7 @@ public final class RecordStore {
     }
 
     private void reportMerge(Key key, @Nullable StoredRecord local, KeyRecord incoming, KeyRecord merged) {
-        if (local != null) {
-            onMerged.onMerged(key, local.record(), merged);
-        }
-        onMerged.onMerged(key, incoming, merged);
+        onMerged.onMerged(key, local == null ? null : local.record(), incoming, merged);
     }
 
     private @Nullable ActorMarker markerAfterMerge(MergeInput input) {

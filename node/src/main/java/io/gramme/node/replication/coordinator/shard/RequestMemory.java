@@ -11,6 +11,7 @@ import io.gramme.ring.Key;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The recent requests of a shard's busy keys, which their records have no room for. Every write replicates the whole
@@ -36,12 +37,24 @@ public final class RequestMemory {
 
     private final int maxPerGeneration;
     private final long startHlc;
-    /** The newest timestamp of a request that a record had dropped before this node started. */
+    /** The newest timestamp of a request that a record had dropped before this node could note it. */
     private long missedHlc;
 
     RequestMemory(int maxPerGeneration, long startMillis) {
         this.maxPerGeneration = maxPerGeneration;
         this.startHlc = HybridClock.of(startMillis);
+    }
+
+    /** Notes the requests that a merge drops, and whether the sender has dropped some that never reached this node. */
+    void onMerged(Key key, @Nullable KeyRecord local, KeyRecord incoming, KeyRecord merged, long nowMillis) {
+        long forgottenHlc = RecordMarks.of(incoming).forgottenHlc();
+        if (local == null || forgottenHlc > local.hlc()) {
+            missedHlc = Math.max(missedHlc, forgottenHlc);
+        }
+        if (local != null) {
+            onReplaced(key, local, merged, nowMillis);
+        }
+        onReplaced(key, incoming, merged, nowMillis);
     }
 
     /** Notes the requests of a record that its successor has dropped. */
@@ -88,7 +101,7 @@ public final class RequestMemory {
         Generation current = current(nowMillis);
         long hash = hash(key, fingerprint);
         RequestState state =
-                RequestId.mayBeRetried(missedHlc, nowMillis) ? RequestState.UNKNOWN_AFTER_RESTART : RequestState.NEW;
+                RequestId.mayBeRetried(missedHlc, nowMillis) ? RequestState.UNKNOWN_AFTER_GAP : RequestState.NEW;
         boolean isAnnounced = false;
         for (Generation generation : generations) {
             long entry = generation.find(hash);

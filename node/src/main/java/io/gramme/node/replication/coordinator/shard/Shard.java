@@ -139,8 +139,8 @@ public final class Shard {
         prefetcher.retain(inFlight::keys);
         openedStore
                 .records()
-                .onMerged((key, side, merged) ->
-                        requests.onReplaced(key, side, merged, ports.clock().wallMillis()));
+                .onMerged((key, local, incoming, merged) -> requests.onMerged(
+                        key, local, incoming, merged, ports.clock().wallMillis()));
     }
 
     /**

@@ -164,6 +164,23 @@ class RequestIdsSimTest {
     }
 
     @Test
+    void ownersThatNeverSawTheIdOfAFirstAttemptDoNotApplyItsRetry() {
+        DocumentFixture fixture = new DocumentFixture(3, Siblings.KEEP);
+        fixture.isolate(A);
+        fixture.run(Duration.ofSeconds(15));
+        Write write = fixture.put("1").id(0);
+        write.succeedsAt(B);
+        overwrite(fixture, B, 2 * KeyRecord.MAX_RETIRED, RetryStatus.FIRST);
+        fixture.heal();
+        fixture.awaitConverged();
+        fixture.node(C).kill();
+        fixture.restart(B);
+        fixture.run(Duration.ofSeconds(10));
+
+        assertThat(write.as(RetryStatus.REPEAT).failsAt(A).reason()).isEqualTo(Reason.TOO_LATE);
+    }
+
+    @Test
     void aCoordinatorThatIsCutOffStoresNoRetry() {
         DocumentFixture fixture = new DocumentFixture(3, Siblings.KEEP);
         fixture.isolate(A);
