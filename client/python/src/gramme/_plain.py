@@ -50,7 +50,8 @@ class PlainKeys(Keyspace[M, V]):
     ) -> Op[Written]:
         """Replaces the versions that `context` covers. Without it, a plain value becomes a sibling of the others.
 
-        While a node fails, two puts can pass one condition and become siblings. Metadata loses the spaces around its values.
+        While a node fails, two puts can pass one condition and become siblings. Metadata loses the spaces around its
+        values.
         """
         return self._for_call(timeout, regions)._put(
             key, value, conditions(if_match, if_absent, context), ttl, metadata
