@@ -39,11 +39,22 @@
     - {fault: hold-request, to: ^PUT, as: write}
     - {start: update, key: k, append: "!", as: update}
     - {fired: write}
-    - {http: "PUT /v1/kv/<id>/k", body: other, headers: {gramme-context: <written.gramme-context>}, as: written, times: 12}
+    - {http: "PUT /v1/kv/<id>/k", body: other, headers: {gramme-context: <written.gramme-context>}, as: written, times: 20}
     - {release: write}
     - {await: update}
-    - {if: unsent, http: "GET /v1/kv/<id>/k", expect: {status: 200, body: other!}}
-    - {unless: unsent, call: siblings, key: k, expect: {values: {$unordered: [other, first!]}}}
+    - {http: "GET /v1/kv/<id>/k", expect: {status: 200, body: other!}}
+
+- name: update-after-an-uncertain-refusal
+  rule: 7
+  steps:
+    - {http: "PUT /v1/kv/<id>/k", body: first}
+    - fault: respond
+      to: ^PUT
+      status: 412
+      problem: {type: precondition-failed, outcome: unknown, retryable: false}
+    - {call: update, key: k, append: "!", expect: first!}
+    - {if: unsent, requests: ^PUT, atLeast: 2, varying: [id]}
+    - {unless: unsent, requests: ^PUT, atLeast: 2, same: [id], last: {if-match: null}}
 
 - name: update-keeps-a-sibling-after-a-lost-request
   rule: 7
