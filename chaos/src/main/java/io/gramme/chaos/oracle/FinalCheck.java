@@ -60,7 +60,7 @@ public final class FinalCheck {
     private void checkAppliedOnce(Key key, KeyRecord record, Sibling sibling, Object source) {
         KeyHistory history = oracle.history(key);
         LogicalWrite write = history.knownWriteOf(sibling);
-        if (write == null) {
+        if (write == null || write.wasRetriedWithoutQuorum()) {
             return;
         }
         String finding = source + ": " + key + " holds " + KeyHistory.describe(sibling) + " of " + write;

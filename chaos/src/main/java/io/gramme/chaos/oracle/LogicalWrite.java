@@ -181,6 +181,13 @@ public final class LogicalWrite {
                 .anyMatch(attempt -> attempt.state == State.PENDING || attempt.state == State.MAYBE_APPLIED);
     }
 
+    /** Whether it had several attempts, and one needed a single node, which can accept it even while it is cut off. */
+    boolean wasRetriedWithoutQuorum() {
+        return attempts.size() > 1
+                && attempts.stream()
+                        .anyMatch(attempt -> attempt.achievedQuorum != null && attempt.achievedQuorum.replies() == 1);
+    }
+
     /** The time of the first attempt. */
     long startNanos() {
         return attempts.isEmpty() ? Long.MAX_VALUE : attempts.get(0).startNanos;

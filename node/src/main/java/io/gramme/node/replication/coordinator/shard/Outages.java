@@ -5,6 +5,7 @@ import io.gramme.node.cluster.membership.Liveness;
 import io.gramme.node.store.causality.HybridClock;
 import io.gramme.node.store.causality.RequestId;
 import io.gramme.ring.Ring;
+import java.util.List;
 
 /**
  * Tracks since when all members have been alive. Only a node that is away can hide an attempt of a write, so a request
@@ -13,20 +14,38 @@ import io.gramme.ring.Ring;
 public final class Outages {
     private static final long ONGOING = Long.MAX_VALUE;
 
+    /** The time within which a node that was cut off has reached all live peers again. */
+    private static final long RETURN_MILLIS = 10_000;
+
     private long affectedUpToHlc = ONGOING;
+    private long returningUntilMillis = ONGOING;
 
     void onView(ClusterView view, long nowMillis) {
         Ring ring = view.ring();
-        boolean allAlive = ring != null
-                && ring.members().active().stream()
+        List<Boolean> peersAlive = ring == null
+                ? List.of(false)
+                : ring.members().active().stream()
                         .filter(member -> member.index() != view.selfIndex())
                         .map(member -> view.peer(member.index()))
-                        .allMatch(peer -> peer.liveness() == Liveness.ALIVE && peer.reachable());
-        if (!allAlive) {
+                        .map(peer -> peer.liveness() == Liveness.ALIVE && peer.reachable())
+                        .toList();
+        if (!peersAlive.contains(false)) {
+            returningUntilMillis = 0;
+        } else if (!peersAlive.contains(true)) {
+            returningUntilMillis = ONGOING;
+        } else if (returningUntilMillis == ONGOING) {
+            returningUntilMillis = nowMillis + RETURN_MILLIS;
+        }
+        if (peersAlive.contains(false)) {
             affectedUpToHlc = ONGOING;
         } else if (isOngoing()) {
             affectedUpToHlc = HybridClock.of(nowMillis + RequestId.RETENTION_MILLIS);
         }
+    }
+
+    /** Whether this node has just reached its first peer, so that those it cannot reach yet are probably alive. */
+    public boolean isReturning(long nowMillis) {
+        return nowMillis < returningUntilMillis;
     }
 
     public boolean isOngoing() {

@@ -218,11 +218,11 @@ final class WritePreparation {
                 : new SloppyCompletion(null, shard::isResponsive);
     }
 
-    /** A patch without a TTL would make a document permanent, if only this node's copy of it has expired. */
+    /** A patch without a TTL would make a document permanent, if this node has missed its creation or renewal. */
     private boolean mayLoseExpiry(KeyRecord base) {
         long wallMillis = shard.ports.clock().wallMillis();
         return subject.isPatch
-                && fullReads.mayLackRenewal(route, base)
+                && (fullReads.mayLackRenewal(route, base) || shard.outages.isReturning(wallMillis))
                 && subject.requests.stream()
                         .anyMatch(check -> check.write.request().expiryMillis(write.bucket(), wallMillis) == 0);
     }

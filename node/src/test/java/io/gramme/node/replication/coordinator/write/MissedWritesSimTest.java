@@ -49,6 +49,24 @@ class MissedWritesSimTest {
     }
 
     @Test
+    void anOwnerThatHasOnlyReachedAFallbackAgainDoesNotCreateTheDocumentAnew() {
+        DocumentFixture fixture = new DocumentFixture(4);
+        fixture.node(FALLBACK).kill();
+        fixture.isolate(A);
+        fixture.run(Duration.ofSeconds(15));
+        fixture.increment(1).ttl(Duration.ofMinutes(1)).succeedsAt(B);
+        fixture.heal();
+        fixture.isolate(A, FALLBACK);
+        fixture.start(FALLBACK);
+        fixture.run(Duration.ofSeconds(2));
+
+        fixture.increment(1).failsAt(A);
+        fixture.run(Duration.ofSeconds(10));
+
+        fixture.increment(1).succeedsAt(A);
+    }
+
+    @Test
     void anOwnerThatMissedARenewalDoesNotMakeTheDocumentPermanent() {
         DocumentFixture fixture = new DocumentFixture(4);
         fixture.increment(1).ttl(Duration.ofSeconds(5)).w(3).succeedsAt(A);
