@@ -1,10 +1,14 @@
 package io.gramme.chaos.swarm;
 
 import io.gramme.chaos.cluster.Cluster;
+import io.gramme.chaos.cluster.RunningNode;
 import io.gramme.chaos.oracle.FinalCheck;
 import io.gramme.chaos.oracle.Oracle;
 import io.gramme.chaos.oracle.ReplicaInspector;
+import io.gramme.node.cluster.membership.ClusterView;
+import io.gramme.node.cluster.membership.Condition;
 import io.gramme.ring.Key;
+import io.gramme.ring.Ring;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -12,6 +16,8 @@ import java.util.stream.Stream;
 
 /** Waits until the copies of a healed cluster are equal, and checks their contents. */
 final class ConvergencePhase {
+    private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(30);
+
     /** The time in which a healthy cluster completes all eligible purges. */
     static final Duration PURGE_DURATION = Duration.ofSeconds(25);
 
@@ -80,10 +86,25 @@ final class ConvergencePhase {
     private void compareLists(ConvergenceCheck convergence) {
         boolean allRunning = run.deadMachine() < 0;
         boolean mayRepeat = allRunning && plan.hasBitRot();
+        if (allRunning) {
+            // The copies can agree before the last connection is back, and a bucket may require all
+            // owners.
+            cluster.runUntil(
+                    RECONNECT_TIMEOUT, () -> cluster.running().stream().allMatch(ConvergencePhase::knowsOfNoCutLink));
+        }
         if (!run.collectionChecks.compareWithStore(convergence, allRunning && !mayRepeat)
                 && mayRepeat
                 && convergence.awaitConvergence(run.limits::resolveReportedKeys)) {
             run.collectionChecks.compareWithStore(convergence, true);
         }
+    }
+
+    private static boolean knowsOfNoCutLink(RunningNode node) {
+        ClusterView view = node.node().views(0).current();
+        Ring ring = view.ring();
+        return ring == null
+                || ring.members().active().stream()
+                        .allMatch(member -> member.index() == view.selfIndex()
+                                || !view.peer(member.index()).conditions().contains(Condition.CUT_LINK));
     }
 }
