@@ -414,7 +414,7 @@ final class KeyHistory {
     }
 
     private boolean mayBePurged(LogicalWrite write, Set<LogicalWrite> visited) {
-        if (isPurgeable(write)) {
+        if (isPurgeable(write) || mayYieldToDelete(write)) {
             return true;
         }
         visited.add(write);
