@@ -44,7 +44,7 @@ public final class SdkClients {
      *
      * @param strongKeys whether the operators enable strong keys
      * @param counters whether receipts last for as long as the SDK retries
-     * @param exactClocks whether they do not drift either, so that timestamps order successive writes
+     * @param exactClocks whether the clocks agree and do not drift, so that timestamps order successive writes
      * @param everyday whether the run has default guarantees, and at most one everyday fault at a time
      */
     public record Conditions(boolean strongKeys, boolean counters, boolean exactClocks, boolean everyday) {}
