@@ -330,8 +330,8 @@ final class KeyHistory {
     }
 
     /**
-     * Whether a write needs the key to exist, and a delete of the whole key may be later than the newest unconditional
-     * write that it builds on.
+     * Whether a write needs the key to exist, and a delete of the whole key may be later than the arrival of the newest
+     * unconditional write that it builds on.
      */
     boolean mayYieldToDelete(@Nullable LogicalWrite write) {
         if (write == null || !write.needsValue()) {
@@ -357,7 +357,8 @@ final class KeyHistory {
         long basisHlc = 0;
         for (Sibling version : conditional.matched()) {
             LogicalWrite write = knownWriteOf(version);
-            basisHlc = Math.max(basisHlc, write != null && write.needsValue() ? basisHlcOf(write) : version.hlc());
+            basisHlc = Math.max(
+                    basisHlc, write != null && write.needsValue() ? basisHlcOf(write) : version.receivedHlc());
         }
         return basisHlc;
     }

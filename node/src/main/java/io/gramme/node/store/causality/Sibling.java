@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param entry the part of a document that this version holds, in which case the content has only times
  * @param mayHaveTwin whether another attempt of the write may have got its own dot on a node that the coordinator could
  *     not see. The record then remembers the request until no such twin can appear
- * @param basisHlc 0, unless the write had the condition that the key has a value. It is then the timestamp of the newest
- *     write without such a condition that this one builds on. The version is ordered directly after that write, so a
- *     delete with a later timestamp removes it, even without having seen it
+ * @param basisHlc 0, unless the write had the condition that the key has a value. It is then the {@link #receivedHlc}
+ *     of the newest write without such a condition that this one builds on. The version is ordered directly after that
+ *     write, so a delete with a later timestamp removes it, even without having seen it
  */
 public record Sibling(
         Dot dot,
@@ -74,6 +74,17 @@ public record Sibling(
         return hasPossibleTwin == mayHaveTwin && newBasisHlc == basisHlc
                 ? this
                 : new Sibling(dot, hlc, content, request, aliases, entry, hasPossibleTwin, newBasisHlc);
+    }
+
+    /**
+     * The time at which a plain write's request arrived, but no later than its timestamp. An attempt that waits behind a
+     * cut can get its timestamp after the client has retried it elsewhere, and has gone on to delete the key.
+     */
+    public long receivedHlc() {
+        long receivedMillis = content.lastModifiedMillis();
+        return entry == null && receivedMillis < HybridClock.millis(hlc)
+                ? Math.max(1, HybridClock.of(receivedMillis))
+                : hlc;
     }
 
     /** Whether a concurrent delete, of which a record has the mark, removes this version. */

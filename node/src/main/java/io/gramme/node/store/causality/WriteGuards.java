@@ -31,7 +31,7 @@ public record WriteGuards(
         // A value that has survived a delete is not subject to it.
         long basisHlc = RecordMarks.of(base).deletedHlc();
         for (Sibling value : values) {
-            basisHlc = Math.max(basisHlc, value.basisHlc() != 0 ? value.basisHlc() : value.hlc());
+            basisHlc = Math.max(basisHlc, value.basisHlc() != 0 ? value.basisHlc() : value.receivedHlc());
         }
         return basisHlc;
     }

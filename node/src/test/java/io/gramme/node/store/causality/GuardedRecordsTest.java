@@ -55,6 +55,32 @@ class GuardedRecordsTest {
         return ((LocalWriteResult.Accepted) result).stored().record();
     }
 
+    private static KeyRecord apply(KeyRecord local, int node, Content content, long atMillis, boolean needsValue) {
+        WriteGuards guards =
+                new WriteGuards(needsValue, content.tombstone(), false, true, new WriteGuards.Retention(16, 0, 0));
+        RequestTag tag = RequestTag.of(new RequestId(0, 1), content);
+        Write write = new Write(content, local.context(), tag, SiblingsMode.KEEP, 100, 1 << 20, atMillis, guards);
+        WriteApplier applier = new WriteApplier(new ActorIdentity(node, 0, 1), new ShardActorNumbers());
+        StoredRecord stored = new StoredRecord(new ActorIdentity(node, 0, 1).newMarker(1), local);
+        return ((LocalWriteResult.Accepted) applier.write(stored, write, HybridClock.of(atMillis)))
+                .stored()
+                .record();
+    }
+
+    @Test
+    void aLogoutRemovesTheRenewalOfALoginAttemptThatWaitedBehindACut() {
+        KeyRecord absent = KeyRecord.empty(SiblingsMode.KEEP);
+        Content login = Content.value(ValueBytes.of("login"), "", NOW_MILLIS);
+        Content renewal = Content.value(ValueBytes.of("renewed"), "", NOW_MILLIS + 400);
+
+        KeyRecord majority = apply(absent, 0, login, NOW_MILLIS + 300, false);
+        majority = apply(majority, 0, Content.deletion(NOW_MILLIS + 500), NOW_MILLIS + 500, false);
+        KeyRecord minority = apply(absent, 1, login, NOW_MILLIS + 1_500, false);
+        minority = apply(minority, 1, renewal, NOW_MILLIS + 1_600, true);
+
+        assertThat(KeyRecord.merge(majority, minority).hasOnlyTombstones()).isTrue();
+    }
+
     @Test
     void theMergeIsCommutativeAndIdempotent() {
         for (long seed = 0; seed < 200; seed++) {
