@@ -54,7 +54,7 @@
       problem: {type: precondition-failed, outcome: unknown, retryable: false}
     - {call: update, key: k, append: "!", expect: first!}
     - {if: unsent, requests: ^PUT, atLeast: 2, varying: [id]}
-    - {unless: unsent, requests: ^PUT, atLeast: 2, same: [id], last: {if-match: null}}
+    - {unless: unsent, requests: ^PUT, atLeast: 2, same: [id], last: {if-match: "*"}}
 
 - name: update-keeps-a-sibling-after-a-lost-request
   rule: 7
@@ -68,6 +68,19 @@
     - {await: update, expect: a}
     - {requests: ^PUT, same: [id, body], later: {gramme-repeat: "true"}, last: {if-none-match: null}}
     - {call: siblings, key: k, expect: {values: {$unordered: [a, b]}}}
+
+- name: update-undoes-no-delete-after-a-lost-request
+  rule: 7
+  steps:
+    - {http: "PUT /v1/kv/<id>/k", body: session}
+    - {fault: drop-request, to: ^PUT}
+    - {fault: hold-request, to: ^PUT, as: retry}
+    - {start: update, key: k, append: "!", as: update}
+    - {fired: retry}
+    - {http: "DELETE /v1/kv/<id>/k?force=true"}
+    - {release: retry}
+    - {await: update, error: {type: precondition-failed, outcome: unknown}}
+    - {http: "GET /v1/kv/<id>/k", expect: {status: 404}}
 
 - name: update-overwrites-nothing-in-lww
   rule: 7

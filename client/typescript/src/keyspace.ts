@@ -303,7 +303,7 @@ export class Keyspace<T, K> {
         if ((settings as {siblings?: unknown}).siblings === "lww") {
           throw refusal;
         }
-        delete call.headers["if-match"];
+        call.headers["if-match"] = "*";
         delete call.headers["if-none-match"];
         return this.#write(path, call, inherited, change);
       },

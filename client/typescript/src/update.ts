@@ -12,7 +12,7 @@ export interface UpdateStep<T> {
   value: T | undefined;
   /** Writes on the condition that the key is still in the state of the read. */
   write(changed: T): Promise<unknown>;
-  /** Repeats the refused write without its condition, or throws the refusal if that would overwrite another update. */
+  /** Repeats the refused write, and throws instead if it would overwrite another update or undo a delete. */
   writeSibling?(refusal: GrammeError): Promise<unknown>;
 }
 

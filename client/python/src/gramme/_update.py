@@ -143,7 +143,7 @@ class _Write(Generic[V]):
         yield from keys._write(self._put)
 
     def keep_as_sibling(self, refusal: GrammeError) -> Op[None]:
-        """Repeats the write without its condition if that cannot replace another's value, and otherwise raises."""
+        """Repeats the write, and raises instead if it would replace another's value or undo a delete."""
         keys, put = self._keys, self._put
         if put is None or put.kind is Kind.STRONG or refusal.type != "precondition-failed":
             raise refusal
@@ -155,5 +155,6 @@ class _Write(Generic[V]):
         if settings.get("siblings") in ("lww", "merge"):
             raise refusal
         put.headers = {name: text for name, text in put.headers.items() if not name.startswith("If-")}
+        put.headers["If-Match"] = "*"
         put.outcome = refusal.outcome
         yield from keys._write(put)

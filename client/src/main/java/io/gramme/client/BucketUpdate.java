@@ -75,13 +75,13 @@ final class BucketUpdate<K, V> {
                 .thenApply(written -> newValue);
     }
 
-    /** Sends a write that may have been applied without its condition, unless it would overwrite a concurrent value. */
+    /** Repeats a write that may have been applied, unless it would overwrite a concurrent value or undo a delete. */
     private CompletableFuture<WriteResult> putAsSibling(Call put, PreconditionFailedException refusal) {
         return keepsSiblings().thenCompose(keepsSiblings -> {
             if (!keepsSiblings) {
                 throw refusal;
             }
-            return send(put.asRepeat("true"))
+            return send(put.withHeader("If-Match", "*").asRepeat("true"))
                     .exceptionallyCompose(
                             failure -> CompletableFuture.failedFuture(atLeast(refusal.outcome(), failure)));
         });
