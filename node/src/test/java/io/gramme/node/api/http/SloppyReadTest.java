@@ -30,4 +30,27 @@ class SloppyReadTest {
         }
         assertThat(withOneOwner).isBetween(1, KEYS - 1);
     }
+
+    @Test
+    void aNodeThatHasJustReconnectedDoesNotReturnItsOwnCopyAlone() {
+        SimHttpCluster cluster = SimHttpCluster.start(5);
+        SimHttpClient client = new SimHttpClient(cluster.data(0));
+        IntStream.range(0, KEYS).forEach(key -> client.expect(204, "PUT /v1/kv/b/k" + key + "?w=3 v"));
+        cluster.nodes().isolate(0);
+        cluster.nodes().kill(3);
+        cluster.nodes().kill(4);
+        cluster.run(Duration.ofSeconds(30));
+        cluster.nodes().heal();
+        cluster.run(Duration.ofSeconds(5));
+
+        assertThat(statusesOfGets(client)).containsOnly(200, 503);
+        cluster.run(Duration.ofSeconds(15));
+        assertThat(statusesOfGets(client)).containsOnly(200);
+    }
+
+    private static int[] statusesOfGets(SimHttpClient client) {
+        return IntStream.range(0, KEYS)
+                .map(key -> client.send("GET /v1/kv/b/k" + key).status())
+                .toArray();
+    }
 }

@@ -20,11 +20,31 @@ import org.jspecify.annotations.Nullable;
  * @param hasValue whether a merged record is an acceptable result, which also needs an owner's record; {@code null} if
  *     any result is, because the read only precedes a write
  * @param isResponsive whether a node's response is still worth waiting for after the owners count as slow
+ * @param outdatedNode the index of an owner whose record does not suffice, or -1
  */
-public record SloppyCompletion(@Nullable Predicate<KeyRecord> hasValue, IntPredicate isResponsive) {
-    /** The rule for a result that a client receives. */
+public record SloppyCompletion(@Nullable Predicate<KeyRecord> hasValue, IntPredicate isResponsive, int outdatedNode) {
+    /**
+     * The rule for a result that a client receives. A coordinator that has just returned has missed writes, and is about
+     * to reach the other owners, so its own record does not suffice.
+     */
     public static SloppyCompletion forValues(Shard shard, BucketSettings bucket) {
-        return new SloppyCompletion(record -> !shard.liveView(record, bucket).isNotFound(), shard::isResponsive);
+        boolean isReturning = shard.outages.isReturning(shard.ports.clock().wallMillis());
+        int outdatedNode = isReturning ? shard.ports.views().current().selfIndex() : -1;
+        return new SloppyCompletion(hasValueIn(shard, bucket), shard::isResponsive, outdatedNode);
+    }
+
+    /** The rule for a read that must find the expiry time of a document. */
+    public static SloppyCompletion forExpiry(Shard shard, BucketSettings bucket) {
+        return new SloppyCompletion(hasValueIn(shard, bucket), shard::isResponsive, -1);
+    }
+
+    /** The rule for any other read that precedes a write. */
+    public static SloppyCompletion forWrite(Shard shard) {
+        return new SloppyCompletion(null, shard::isResponsive, -1);
+    }
+
+    private static Predicate<KeyRecord> hasValueIn(Shard shard, BucketSettings bucket) {
+        return record -> !shard.liveView(record, bucket).isNotFound();
     }
 
     /** Whether the read may go on waiting for a completion. */
@@ -40,7 +60,7 @@ public record SloppyCompletion(@Nullable Predicate<KeyRecord> hasValue, IntPredi
             if (replica.mayCount() && !isGivenUp) {
                 return false;
             }
-            hasOwnersRecord |= replica.isOwner && replica.record != null;
+            hasOwnersRecord |= replica.isOwner && replica.record != null && replica.node() != outdatedNode;
         }
         return hasValue == null || (hasOwnersRecord && merged != null && hasValue.test(merged));
     }

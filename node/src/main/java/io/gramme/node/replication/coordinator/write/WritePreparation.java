@@ -212,10 +212,12 @@ final class WritePreparation {
     private @Nullable SloppyCompletion completion(KeyRecord base) {
         if (subject.dependsOnState) {
             return null;
+        } else if (returnsBody()) {
+            return SloppyCompletion.forValues(shard, write.bucket());
         }
-        return returnsBody() || mayLoseExpiry(base)
-                ? SloppyCompletion.forValues(shard, write.bucket())
-                : new SloppyCompletion(null, shard::isResponsive);
+        return mayLoseExpiry(base)
+                ? SloppyCompletion.forExpiry(shard, write.bucket())
+                : SloppyCompletion.forWrite(shard);
     }
 
     /** A patch without a TTL would make a document permanent, if this node has missed its creation or renewal. */
