@@ -38,6 +38,7 @@ final class WriteChecks {
                     region, ResponderTracker.RequestedQuorum.of(request), written.achievedQuorum()));
             // A marked retry at a coordinator that had the first attempt finds its receipt or the eviction mark.
             change.mayLoseReceipt &= !(request.options().retryStatus() == RetryStatus.REPEAT
+                    && change.attempts == 2
                     && change.forwards < 2
                     && change.acks.size() == 2
                     && written.context().covers(change.acks.get(0).dot()));
