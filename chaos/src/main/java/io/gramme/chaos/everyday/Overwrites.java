@@ -17,6 +17,9 @@ final class Overwrites {
     /** More than the request ids that a record keeps by count in a run with tiny sizes. */
     private static final int MANY_PUTS = 12;
 
+    /** The unmarked writes of an outage that a record keeps in case they have a twin; see {@code RequestCheck}. */
+    private static final int MAX_DOUBTFUL = 256;
+
     private final Client client;
     private final Key key;
     private final int puts;
@@ -52,6 +55,13 @@ final class Overwrites {
         });
     }
 
+    /** Whether a write is an unmarked retry in a burst that began with the fault, which the guarantee excludes. */
+    private boolean isBeyondBound(int number) {
+        return !client.marksRetries
+                && number >= client.scaled(MAX_DOUBTFUL)
+                && writes.get(number).wasRetried();
+    }
+
     private void check(LiveView view) {
         if (client.faults().wasSplitSince(startNanos)) {
             return;
@@ -59,7 +69,8 @@ final class Overwrites {
         int last = writes.size() - 1;
         int first = writes.getLast().isAcknowledged() ? last : last - 1;
         List<String> values = Client.values(view);
-        List<String> allowed = IntStream.rangeClosed(first, last)
+        List<String> allowed = IntStream.rangeClosed(0, last)
+                .filter(number -> number >= first || isBeyondBound(number))
                 .mapToObj(number -> Client.json("v" + number))
                 .toList();
         boolean mayBeAbsent = first < 0 || last == puts;

@@ -142,6 +142,11 @@ final class RetriedWrite {
         return written != null && written.achievedQuorum().owners() >= 2;
     }
 
+    /** Whether several attempts may have been applied. */
+    boolean wasRetried() {
+        return attempts - refusals > 1;
+    }
+
     boolean mayHaveApplied() {
         return refusals < attempts;
     }
