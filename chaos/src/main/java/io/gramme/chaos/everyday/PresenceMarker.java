@@ -20,11 +20,13 @@ final class PresenceMarker {
     private final Client client;
     private final Key key;
     private final boolean expires;
+    private final long startNanos;
 
     PresenceMarker(Client client) {
         this.client = client;
         this.key = client.newKey(BucketKind.KEEP);
         this.expires = client.random.nextInt(2) == 0;
+        this.startNanos = client.nowNanos();
     }
 
     void start() {
@@ -38,7 +40,9 @@ final class PresenceMarker {
         RetriedWrite put = client.put(key, "present" + remaining, expires ? client.wallMillis() + TTL_MILLIS : 0);
         put.send(client.machineOtherThan(client.victim), () -> {
             Written written = put.written();
-            if (put.wasRefusedAs(Reason.TOO_MANY_SIBLINGS)) {
+            // Fallbacks on the other side of a cut miss the deletes, so their readers do see the earlier values.
+            boolean mayHaveSiblings = !expires && client.faults().wasSplitSince(startNanos);
+            if (put.wasRefusedAs(Reason.TOO_MANY_SIBLINGS) && !mayHaveSiblings) {
                 client.reportProblem(key, "has no live value, but refuses a put as too-many-siblings");
             } else if (written != null && expires) {
                 client.after(TTL_MILLIS + 2L, () -> put(remaining - 1));
