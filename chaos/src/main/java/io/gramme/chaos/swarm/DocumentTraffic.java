@@ -129,12 +129,12 @@ final class DocumentTraffic {
         }
     }
 
-    /** Selects one in five of the runs that can await folds and purges. After a clock step, they may take an hour. */
+    /** Selects two in five of the runs that can await folds and purges. After a clock step, they may take an hour. */
     boolean shouldCheckShrinking() {
         return !keys().isEmpty()
                 && plan.purges()
                 && plan.clocksAgree()
-                && random.fork("rest").nextInt(5) == 0;
+                && random.fork("rest").nextInt(5) < 2;
     }
 
     /** With several regions, folds measure the age of receipts by a time that advances once a minute. */
