@@ -303,7 +303,9 @@ export class Keyspace<T, K> {
         if ((settings as {siblings?: unknown}).siblings === "lww") {
           throw refusal;
         }
-        call.headers["if-match"] = "*";
+        if (values.length > 0) {
+          call.headers["if-match"] = "*";
+        }
         delete call.headers["if-none-match"];
         return this.#write(path, call, inherited, change);
       },

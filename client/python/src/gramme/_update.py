@@ -155,6 +155,7 @@ class _Write(Generic[V]):
         if settings.get("siblings") in ("lww", "merge"):
             raise refusal
         put.headers = {name: text for name, text in put.headers.items() if not name.startswith("If-")}
-        put.headers["If-Match"] = "*"
+        if self._entry:
+            put.headers["If-Match"] = "*"
         put.outcome = refusal.outcome
         yield from keys._write(put)

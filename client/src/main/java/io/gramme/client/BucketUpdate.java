@@ -70,7 +70,7 @@ final class BucketUpdate<K, V> {
         return send(conditionalPut)
                 .exceptionallyCompose(failure -> Bucket.cause(failure) instanceof PreconditionFailedException refusal
                                 && !UpdateLoop.isDefiniteRefusal(refusal)
-                        ? putAsSibling(put, refusal)
+                        ? putAsSibling(siblings.isEmpty() ? put : put.withHeader("If-Match", "*"), refusal)
                         : CompletableFuture.failedFuture(failure))
                 .thenApply(written -> newValue);
     }
@@ -81,7 +81,7 @@ final class BucketUpdate<K, V> {
             if (!keepsSiblings) {
                 throw refusal;
             }
-            return send(put.withHeader("If-Match", "*").asRepeat("true"))
+            return send(put.asRepeat("true"))
                     .exceptionallyCompose(
                             failure -> CompletableFuture.failedFuture(atLeast(refusal.outcome(), failure)));
         });
