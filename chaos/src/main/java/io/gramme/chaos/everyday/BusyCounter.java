@@ -18,6 +18,9 @@ final class BusyCounter {
     private static final String INCREMENT = "{\"inc\":{\"\":1}}";
     private static final long TTL_MILLIS = 86_400_000;
     private static final int RETRIED_INCREMENTS = 3;
+    /** Enough increments in a row to last until a fault that begins shortly after the program. */
+    private static final int MAX_UNTIL_FAULT = 12;
+
     private static final int CONCURRENCY = 50;
     private static final int MAX_RETURN_ATTEMPTS = 40;
 
@@ -49,7 +52,20 @@ final class BusyCounter {
             client.faults().afterFault(() -> incrementAtVictim(MAX_RETURN_ATTEMPTS));
             // Without these, the victim has no copy of the counter when it returns.
             if (client.random.nextInt(3) > 0) {
-                IntStream.range(0, RETRIED_INCREMENTS).forEach(_ -> increment(client.victim, this::continueBusy));
+                IntStream.range(0, RETRIED_INCREMENTS).forEach(_ -> incrementUntilFault(MAX_UNTIL_FAULT));
+            }
+        });
+    }
+
+    /** A patch reads first, so it is hidden on the victim only if the fault begins while it is being replicated. */
+    private void incrementUntilFault(int remaining) {
+        int index = increments.size();
+        increment(client.victim, () -> {
+            RetriedWrite ended = increments.get(index);
+            if (remaining > 1 && ended.isAcknowledged() && !ended.wasRetried()) {
+                incrementUntilFault(remaining - 1);
+            } else {
+                continueBusy();
             }
         });
     }
