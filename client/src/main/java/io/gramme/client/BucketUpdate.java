@@ -82,12 +82,16 @@ final class BucketUpdate<K, V> {
                 throw refusal;
             }
             return send(put.asRepeat("true"))
-                    .exceptionallyCompose(
-                            failure -> CompletableFuture.failedFuture(atLeast(refusal.outcome(), failure)));
+                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(after(refusal, failure)));
         });
     }
 
-    private static Throwable atLeast(Outcome earlier, Throwable failure) {
+    /** Returns the failure of a repeated write, which is no more certain than the refusal before it. */
+    private static Throwable after(PreconditionFailedException refusal, Throwable failure) {
+        if (Bucket.cause(failure) instanceof PreconditionFailedException) {
+            return refusal;
+        }
+        Outcome earlier = refusal.outcome();
         return Bucket.cause(failure) instanceof GrammeException last
                         && last.outcome().leastCertain(earlier) != last.outcome()
                 ? RequestDispatcher.withOutcome(last, earlier)
