@@ -357,8 +357,8 @@ final class KeyHistory {
         long basisHlc = 0;
         for (Sibling version : conditional.matched()) {
             LogicalWrite write = knownWriteOf(version);
-            basisHlc = Math.max(
-                    basisHlc, write != null && write.needsValue() ? basisHlcOf(write) : version.receivedHlc());
+            basisHlc =
+                    Math.max(basisHlc, write != null && write.needsValue() ? basisHlcOf(write) : version.receivedHlc());
         }
         return basisHlc;
     }
